@@ -4,7 +4,7 @@ import type { CliCommand } from '../../runner/cli-command.ts';
 import { membersOperation } from './operations.ts';
 import type { MemberOptions } from './run.ts';
 
-const VERBS = {
+const DESCRIPTIONS = {
   add: 'add a host to the running cluster as a learner, then promote it',
   remove: 'remove a member; refused if the cluster would lose quorum',
   replace: 'replace a member that is lost, broken or reinstalled',
@@ -41,7 +41,7 @@ export function defineMemberCommands(member: CliCommand): void {
         verb === 'update' ? '[name]' : '<name>',
         verb === 'add' ? 'the new host as in setup: [NAME=][USER@]HOST, by address or DNS name' : 'name of the member',
       )
-      .description(VERBS[verb])
+      .description(DESCRIPTIONS[verb])
       .examples(...EXAMPLES[verb])
       .accessOptions()
       .dryRunOption();

@@ -21,7 +21,9 @@ export interface Change {
   /** New addresses of several hosts, by name. */
   addresses?: Readonly<Record<string, string>>;
   dnsName?: string;
+  /** Further settings that were typed with the host: its DNS names, zone and SSH settings. */
   details?: HostDetails | undefined;
+  /** For `replace`: the name of the new member. */
   newName?: string;
   /** For `add`: the host of this name that a rescue removed from the profile. */
   lost?: FileHost | undefined;
@@ -38,6 +40,7 @@ export function editHosts(hosts: readonly FileHost[], change: Change, profileArg
       const address = addresses[host.name];
       return address === undefined ? host : buildHostEntry([], host, host.name, { ...change, address }, profileArg);
     });
+  // An update without a member's name edits nothing.
   if (name === undefined || newName === undefined) return [...hosts];
   const existingHost = hosts.find((host) => host.name === name);
   if (verb === 'remove') return hosts.filter((host) => host !== existingHost);
@@ -86,17 +89,19 @@ function buildHostEntry(
       ],
     });
   const others = hosts.filter((host) => host !== former);
-  const typed = address === undefined ? undefined : parseAddress(name, address);
+  const typedHost = address === undefined ? undefined : parseAddress(name, address);
   // An IPv6 address can be written in several ways. If it is the same address, the profile's spelling stays.
-  const newAddress = typed && !isSameAddress(typed.address, former?.address) ? typed.address : (former?.address ?? '');
+  const newAddress =
+    typedHost && !isSameAddress(typedHost.address, former?.address) ? typedHost.address : (former?.address ?? '');
 
   // A host that gets an address, and has no SSH settings in the profile, inherits those of the last other host.
-  const inheritedSsh = former?.ssh ?? (typed && others.at(-1)?.ssh) ?? {};
+  const inheritedSsh = former?.ssh ?? (typedHost && others.at(-1)?.ssh) ?? {};
   const { host: _host, port: _port, ...portableSsh } = inheritedSsh;
   const isOtherMachine = verb !== 'update' && newAddress !== former?.address;
-  const ssh = { ...(isOtherMachine ? portableSsh : inheritedSsh), ...details?.ssh, ...typed?.ssh };
+  const ssh = { ...(isOtherMachine ? portableSsh : inheritedSsh), ...details?.ssh, ...typedHost?.ssh };
 
   const { dnsNames: formerNames, ssh: _ssh, ...otherSettings } = former ?? {};
+  // A member with a new name does not keep the old DNS names.
   const keptNames = name === former?.name ? formerNames : undefined;
   const dnsNames = dnsName === undefined ? keptNames : (details?.dnsNames ?? [dnsName]);
   assertFree(others, name, newAddress, profileArg);
@@ -117,17 +122,17 @@ function assertFree(others: readonly FileHost[], name: string, address: string, 
   const sameName = others.find((host) => host.name === name);
   const sameAddress = others.find((host) => isSameAddress(host.address, address) && host.peerPort === undefined);
   if (sameName === undefined && sameAddress === undefined) return;
-  const taken = sameName ?? sameAddress;
+  const conflictingHost = sameName ?? sameAddress;
   throw new WizardError(
     'bad-input',
     sameName
       ? t`The profile already has a host named ${name}.`
-      : t`${address} is already the address of ${taken?.name}.`,
+      : t`${address} is already the address of ${conflictingHost?.name}.`,
     {
       why: t`Each member needs its own name and host.`,
       next: [
-        t`Choose another ${sameName ? t`name` : t`address`}, or remove ${taken?.name} first:`,
-        `etcd-wizard member remove ${profileArg} ${quote(taken?.name ?? '')}`,
+        t`Choose another ${sameName ? t`name` : t`address`}, or remove ${conflictingHost?.name} first:`,
+        `etcd-wizard member remove ${profileArg} ${quote(conflictingHost?.name ?? '')}`,
       ],
     },
   );

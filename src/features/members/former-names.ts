@@ -22,6 +22,10 @@ const getFormerHost = ({ current }: HostView): string =>
 const findFormerName = (view: HostView): string | undefined =>
   view.host.dnsNames.find((name) => name.toLowerCase() === getFormerHost(view));
 
+/**
+ * Plans the /etc/hosts entries for one host, if there is no quorum and that host cannot rely on a former name: the name
+ * is an mDNS name, or does not resolve to its member there.
+ */
 export function planFormerNames(cluster: ClusterView, view: HostView): Action[] {
   const isUnresolved = (target: HostView) => {
     const name = findFormerName(target);
@@ -31,9 +35,9 @@ export function planFormerNames(cluster: ClusterView, view: HostView): Action[] 
 }
 
 /** Warns of a former multicast DNS name that the profile has dropped, because only the profile's names can be written. */
-export function checkFormerNames({ serves, hosts }: ClusterView): Findings {
+export function checkFormerNames({ serves: hasQuorum, hosts }: ClusterView): Findings {
   const dropped = hosts.filter((view) => isMulticastName(getFormerHost(view)) && findFormerName(view) === undefined);
-  if (serves || dropped.length === 0) return [];
+  if (hasQuorum || dropped.length === 0) return [];
   return warn('former-name-dropped', dropped, {
     what: t`The members may not find each other as ${formatList(dropped.map(getFormerHost))}.`,
     why: t`Changing member addresses requires quorum.`,

@@ -8,7 +8,7 @@ import type { Feature } from '../../runner/feature.ts';
 import { defineMemberCommands } from './command.ts';
 import { membersOperation } from './operations.ts';
 
-/** Lets the app run a printed `member update` command with a key, if its only flags are `--address NAME=IP`. */
+/** Turns a recommended `member update` command into an action of the app, if its only flags are `--address NAME=IP`. */
 function toUpdateStep(args: readonly string[]): AppStep | undefined {
   const pairs = args.filter((each) => each !== '--address').map((each) => each.split('='));
   if (pairs.some(({ length }) => length !== 2)) return undefined;
@@ -27,6 +27,7 @@ export const members: Feature = {
       key: 'm',
       title: t`Members`,
       detail: t`view, add, remove or replace members`,
+      // Recommended commands that the app can run at a key press.
       steps: {
         'member update': toUpdateStep,
         rescue: () => ({ title: t`rescue the cluster`, operation: { kind: 'rescue' } }),
@@ -46,6 +47,7 @@ export const members: Feature = {
       start: async (io, name, _operation, run) => (await import('./start-empty.ts')).startEmpty(io, name, run),
     },
   },
+  // How an interrupted operation of each kind is reported.
   journal: {
     members: {
       describe: ({ members }) => t`The membership change has not finished: ${formatList(members)}.`,

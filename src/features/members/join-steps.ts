@@ -17,7 +17,8 @@ import type { Action, FileChange } from '../../plan/types.ts';
 import { type ClusterView, type HostView, isRunning } from '../../plan/view.ts';
 
 /**
- * Moves the plan's actions into rounds (plan/rounds.ts). A new member starts between its addition and its promotion. Existing
+ * Moves the plan's actions into rounds, which run in ascending order (plan/rounds.ts). Round 1 is the default.
+ * A new member starts between its addition and its promotion. Existing
  * members restart only after the last promotion, because the cluster may have no member to spare until then.
  */
 export function arrangeJoins(cluster: ClusterView, joining: readonly HostView[], actions: Action[]): Action[] {
@@ -35,7 +36,7 @@ export function arrangeJoins(cluster: ClusterView, joining: readonly HostView[],
   const joinActions = newcomers.flatMap((view, index) => {
     const start = firstStarts.filter(({ host }) => host === view.name);
     return [
-      ...toRound(getJoinRound(index), [...planAnnouncement(cluster, view), ...start]),
+      ...toRound(getJoinRound(index), [...planLearnerAddition(cluster, view), ...start]),
       // The promotion shares its round with the next host's start. It comes first there, like all steps without a start.
       ...toRound(getJoinRound(index + 1), planPromotion(cluster, view)),
     ];
@@ -45,17 +46,18 @@ export function arrangeJoins(cluster: ClusterView, joining: readonly HostView[],
     ...toRound(LAST_ROUND, finalActions),
     ...actions.filter((action) => !movedActions.includes(action)),
     ...joinActions,
-    ...newcomers.flatMap((view) => planWholeList(cluster, view)),
+    ...newcomers.flatMap((view) => planFinalMemberList(cluster, view)),
     ...toRound(3, postponedActions),
   ];
 }
 
 function hasVote({ input }: ClusterView, { member }: HostView): boolean {
   const listed = findListed(input.observed?.members ?? [], member);
+  // etcd lists a member without a name until its first start.
   return listed !== undefined && !listed.isLearner && listed.name !== '';
 }
 
-function planAnnouncement({ input }: ClusterView, { name, member }: HostView): Action[] {
+function planLearnerAddition({ input }: ClusterView, { name, member }: HostView): Action[] {
   if (findListed(input.observed?.members ?? [], member)) return [];
   return planAction('member-add', name, {
     title: t`add it to the cluster as a learner at ${member.peerUrl}`,
@@ -76,18 +78,19 @@ function planPromotion(cluster: ClusterView, view: HostView): Action[] {
 }
 
 /** Adds the hosts that joined later to a member's configuration. A static pod keeps its list, since a change would restart it. */
-function planWholeList(cluster: ClusterView, view: HostView): Action[] {
+function planFinalMemberList(cluster: ClusterView, view: HostView): Action[] {
+  // `hasAgent`: the kubelet runs the member.
   if (view.runtime.hasAgent) return [];
   const { input } = cluster;
   const clusterAfterJoins = { ...cluster, input: { ...input, allowed: { ...input.allowed, joining: undefined } } };
   const [firstConfig] = renderMemberFiles(cluster, view).files;
   const [finalConfig] = renderMemberFiles(clusterAfterJoins, view).files;
   if (firstConfig === undefined || finalConfig === undefined || firstConfig.text === finalConfig.text) return [];
-  const { path, text, owned } = finalConfig;
+  const { path, text, owned: ownerAndMode } = finalConfig;
   const file: FileChange = {
     path,
     content: { kind: 'text', text },
-    ...owned,
+    ...ownerAndMode,
     change: 'replace',
     before: firstConfig.text,
   };

@@ -22,11 +22,12 @@ export function checkJoiningVersion(cluster: ClusterView, command: string): Find
 
 function checkVersion(cluster: ClusterView, joining: HostView, command: string): Findings {
   const { hosts, input } = cluster;
+  // A host that already serves requests has joined in an earlier run.
   if (joining.version === undefined || input.observed?.serving.includes(joining.name)) return [];
   const { name, version } = joining;
-  const versions = hosts.filter((view) => view !== joining && !view.newcomer).map(getPresentVersion);
-  if (canJoin(version, versions, input.observed?.storageVersion)) return [];
-  const [oldest = ''] = versions.filter((each) => each !== undefined).sort(compareVersions);
+  const memberVersions = hosts.filter((view) => view !== joining && !view.newcomer).map(getPresentVersion);
+  if (canJoin(version, memberVersions, input.observed?.storageVersion)) return [];
+  const [oldest = ''] = memberVersions.filter((each) => each !== undefined).sort(compareVersions);
   const neededVersion = getMinorVersion(oldest);
   return stop(MEMBER_TOO_OLD, [name], {
     what: t`${name} cannot join with etcd ${version}: the other members run ${neededVersion}.`,
@@ -34,21 +35,21 @@ function checkVersion(cluster: ClusterView, joining: HostView, command: string):
     remedy: [
       t`Install etcd ${neededVersion} on ${name}, for example by upgrading its operating system, then run:`,
       command,
-      ...adviseRelease(cluster, joining, findNewestPatch(oldest) ?? oldest),
+      ...adviseOfficialRelease(cluster, joining, findNewestPatch(oldest) ?? oldest),
     ],
   });
 }
 
 /** The commands that switch the cluster to the official release, and then add the host again. */
-function adviseRelease(cluster: ClusterView, joining: HostView, version: string): string[] {
+function adviseOfficialRelease(cluster: ClusterView, joining: HostView, version: string): string[] {
   const { input, leaving, profileArg } = cluster;
   const upgrade = formatUpgradeCommand(toUpgradeTarget(cluster), version);
   if (upgrade === undefined) return [];
   const { name, host, member } = joining;
   // An upgrade needs every host of the profile to be a working member, so one that is leaving or half added is removed first.
-  const hasBegun = input.state.operations?.some(({ members }) => members.includes(name));
+  const hasBegunToJoin = input.state.operations?.some(({ members }) => members.includes(name));
   const isListed = findListed(input.observed?.members ?? [], member) !== undefined;
-  const memberToRemove = leaving?.name || (hasBegun || isListed ? name : undefined);
+  const memberToRemove = leaving?.name || (hasBegunToJoin || isListed ? name : undefined);
   const { user, port } = host.ssh;
   const address = port === undefined ? host.address : `${formatUrlHost(host.address)}:${port}`;
   const flags = ['--address', user === undefined ? address : `${user}@${address}`];

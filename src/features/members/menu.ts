@@ -26,6 +26,7 @@ import { membersOperation } from './operations.ts';
 export async function showMembers({ io, services }: MenuTools, name: string): Promise<void> {
   const [{ profile }, check] = await Promise.all([
     services.loadProfile(name),
+    // `said` is the sentence below the table: the state of the quorum, or why it is unknown.
     sampleHealth(name, services).then(
       (value) => ({ value, said: value.quorum }),
       (error: unknown) => ({ error, said: asWizardError(error).message }),
@@ -54,6 +55,8 @@ async function askHosts({ prompter, services }: MenuTools, profile: Profile): Pr
   prompter.printText(
     t`Type one host per line, such as ${getHostExample(profile)}. Press Enter when done; < goes back.`,
   );
+  // The list starts with the profile's hosts, so that new ones are checked against them. Only the new ones are
+  // returned.
   const hosts: HostAnswer[] = [...profile.hosts];
   for (;;) {
     const typed = await prompter.text(t`host ${hosts.length + 1}> `);
@@ -70,6 +73,7 @@ async function askHosts({ prompter, services }: MenuTools, profile: Profile): Pr
 async function nameHosts({ io, services }: MenuTools, profile: Profile, hosts: readonly HostAnswer[]) {
   const interaction = await createInteraction(io);
   const readHostname = async (host: HostAnswer) => {
+    // SSH settings that the user did not type come from the profile's last host.
     const login = toProfileHost(toProbedHost(host, profile.hosts.at(-1)));
     const probe = await services.probeHost(login, interaction, io.signal);
     if (probe.state === 'failed') throw new WizardError('connect', probe.what, { why: probe.why, next: probe.next });

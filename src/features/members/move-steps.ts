@@ -43,20 +43,23 @@ export function splitActions({ layout }: HostView, actions: readonly Action[]): 
   const starts = actions.filter(isStart);
   const filesAction = actions.find((each) => each.kind === 'files');
   if (filesAction === undefined) return { early, atTurn: starts };
+  // Configuration files have their text in the plan. Certificates and keys do not.
   const configFiles = filesAction.files.filter(({ content }) => content.kind === 'text');
   const certificateFiles = filesAction.files.filter((file) => !configFiles.includes(file));
   if (configFiles.length === 0) return { early: [...early, filesAction], atTurn: starts };
   const id = `${filesAction.id}:moved`;
   if (certificateFiles.length === 0) return { early, atTurn: [{ ...filesAction, id }, ...starts] };
+  // There are files of both kinds, so the action is split. `versioned` and `whileStopped` stay with the certificates.
   const { versioned, whileStopped, ...configAction } = filesAction;
-  const write = (what: string) => t`write ${what}`;
+  const formatTitle = (what: string) => t`write ${what}`;
   return {
     early: [
       ...early,
       {
         ...filesAction,
-        title: write(t`certificates and keys in ${layout.certificateRoot}`),
+        title: formatTitle(t`certificates and keys in ${layout.certificateRoot}`),
         files: certificateFiles,
+        // The service is enabled with the configuration, if at all.
         enable: false,
       },
     ],
@@ -64,9 +67,10 @@ export function splitActions({ layout }: HostView, actions: readonly Action[]): 
       {
         ...configAction,
         id,
-        title: write(configFiles.map(({ path }) => path).join(', ')),
+        title: formatTitle(configFiles.map(({ path }) => path).join(', ')),
         why: t`It still has the old peer URL.`,
         files: configFiles,
+        // `leaves` are the certificates to issue. The early action creates them, and the folders.
         leaves: [],
         folders: [],
       },
@@ -87,13 +91,13 @@ export function planFinalCertificates(cluster: ClusterView, view: HostView): Act
   const oldAddresses = listKeptAddresses(cluster, view);
   if (oldAddresses.length === 0 || hasExternalCa(cluster.input)) return [];
   const renewal: ClusterView = { ...cluster, input: { ...cluster.input, allowed: { renews: 'all' } } };
-  const text = {
+  const titleAndReason = {
     title: t`remove ${formatList(oldAddresses)} from its certificates`,
     why: t`All members have their new addresses.`,
   };
   return planHostActions(renewal, view, undefined).map((action) => ({
     ...action,
-    ...(action.kind === 'files' && text),
+    ...(action.kind === 'files' && titleAndReason),
     id: `${action.id}:end`,
     round: 3,
   }));

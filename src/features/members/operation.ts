@@ -1,4 +1,4 @@
-/** The two engine operations behind `member`: one adds, removes or replaces members, and one changes their addresses. */
+/** The two operations of `member`: one adds, removes or replaces members, and one changes their addresses. */
 
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
@@ -17,7 +17,7 @@ import { swapMembers } from './swap-step.ts';
 import { MEMBER_UPDATE } from './update.ts';
 
 /** Whether a profile edit changes this member's own settings, or adds the member to the hosts of a connected program. */
-function isOfMember(edit: Difference, name: string): boolean {
+function concernsMember(edit: Difference, name: string): boolean {
   if (ownFields(['hosts', name])(edit)) return true;
   const listsMember = (members: unknown) => Array.isArray(members) && members.includes(name);
   return ownFields('consumers.*.members')(edit) && listsMember(edit.to) && !listsMember(edit.from);
@@ -28,7 +28,8 @@ export function createMemberChange(request: MemberChange): Operation {
   const { command, leaves, joins, leavingId, retires, formerUrls, skipped, isMidMove } = request;
   return {
     command,
-    owns: (edit) => isMembership(edit) || (joins ?? []).some((name) => isOfMember(edit, name)),
+    // The profile edits that this run applies. All others wait for a replay.
+    owns: (edit) => isMembership(edit) || (joins ?? []).some((name) => concernsMember(edit, name)),
     allowed: {
       changesMembers: true,
       leaving: leavingId,
@@ -46,10 +47,14 @@ export function createMemberChange(request: MemberChange): Operation {
       members: unique([leaves?.name, ...(joins ?? [])].filter((name) => name !== undefined)),
       decided: { formerUrls, ...(leavingId !== undefined && { leavingId }), ...(retires && { retires }) },
     },
+    // Runs before connecting, and takes over the decisions of an interrupted run.
     async open(state) {
       const operations = await state.operations.read();
-      const isMoving = operations.some(({ kind }) => kind === 'addresses');
-      return createMemberChange({ ...continueChange(request, operations), ...(isMoving && { isMidMove: true }) });
+      const hasUnfinishedMove = operations.some(({ kind }) => kind === 'addresses');
+      return createMemberChange({
+        ...continueChange(request, operations),
+        ...(hasUnfinishedMove && { isMidMove: true }),
+      });
     },
     async settle(run, transports) {
       // With the hosts connected, the run can decide which member leaves and which hosts take part.
@@ -67,7 +72,8 @@ export function createMemberChange(request: MemberChange): Operation {
     async conclude({ profile }) {
       if (leaves === undefined) return [];
       const lines = await adviseLogins(profile, leaves.name);
-      if (retires || joins || leavingId === undefined) return lines;
+      const isRemovedWithoutShutdown = !retires && !joins && leavingId !== undefined;
+      if (!isRemovedWithoutShutdown) return lines;
       return [
         t`▲ The profile has no login for ${leaves.name}, so its host was not touched. Stop and disable etcd there, and delete its keys, which still work.`,
         ...lines,
@@ -100,6 +106,7 @@ export const createMemberUpdate = (request: Pick<MemberChange, 'command' | 'form
   journal: { kind: 'addresses', members: [], decided: { formerUrls: request.formerUrls } },
   open: async (state) => createMemberUpdate(continueChange(request, await state.operations.read())),
   async settle(run, transports) {
+    // Hosts that an unfinished membership change has left outside the cluster take no part.
     const outsiders = await listOutsiders(run, transports);
     if (outsiders.length === 0) return run;
     const hosts = run.profile.hosts.filter(({ name }) => !outsiders.includes(name));
@@ -119,6 +126,7 @@ export function continueChange<T extends { command: string }>(
   request: T,
   operations: readonly UnfinishedOperation[],
 ): T & Partial<UnfinishedOperation['decided'] & { continues: true }> {
+  // The commands are compared without flags that only give consent.
   const bareCommand = dropConsents(request.command);
   const interruptedRun = operations.find(({ command }) => dropConsents(command) === bareCommand);
   return interruptedRun === undefined ? request : { ...request, ...interruptedRun.decided, continues: true };

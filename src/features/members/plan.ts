@@ -37,7 +37,7 @@ export interface MemberChange {
   leaves?: MemberIdentity;
   /** The hosts of the profile that become members, in that order. Never empty. */
   joins?: readonly string[];
-  /** A host that is no longer in the profile, and not used by the newcomer: its etcd is taken down. */
+  /** The leaving member's host, on which etcd is shut down. Absent if the new member runs on the same host. */
   retires?: ProfileHost;
   /** Client URLs of the cluster as the profile had them before. */
   formerUrls: string[];
@@ -49,9 +49,9 @@ export interface MemberChange {
   leavingId?: string;
   /** The member that leaves still serves requests. */
   leavingServes?: boolean;
-  /** Members that are off and have nothing to do with the change. */
+  /** Other members that are down. A removal goes on without them. */
   skipped?: string[];
-  /** An address change is unfinished. */
+  /** An earlier `member update` has not finished. */
   isMidMove?: true;
 }
 
@@ -59,7 +59,7 @@ export const planMemberChange = (change: MemberChange): OperationPlan => ({
   check: (cluster) => [
     checkAdopted(cluster, change),
     change.joins !== undefined && checkControlPlane(cluster),
-    checkRelease(cluster, change),
+    checkMembershipBug(cluster, change),
     checkJoiningVersion(cluster, change.command),
   ],
   arrange: (cluster, actions) => ({
@@ -72,8 +72,9 @@ export const planMemberChange = (change: MemberChange): OperationPlan => ({
 function arrange(cluster: ClusterView, change: MemberChange, actions: Action[]): Action[] {
   const removal = planRemoval(cluster);
   const joining = (change.joins ?? []).flatMap((name) => cluster.hosts.filter((view) => view.name === name));
-  if (joining.length === 0)
-    // With some members down, all are left as they are: the next replay corrects their files together.
+  const isRemoval = joining.length === 0;
+  if (isRemoval)
+    // If some members are down, no remaining member's files change. The next replay updates all of them together.
     return [...removal, ...(change.skipped ? [] : actions), ...planRetirement(cluster)];
   return [...removal, ...planRetirement(cluster), ...arrangeJoins(cluster, joining, actions)];
 }
@@ -81,7 +82,8 @@ function arrange(cluster: ClusterView, change: MemberChange, actions: Action[]):
 const planRemoval = ({ leaving }: ClusterView): Action[] =>
   leaving === undefined
     ? []
-    : planAction('member-remove', leaving.name || formatMemberId(leaving.id), {
+    : // A member that has never started has no name.
+      planAction('member-remove', leaving.name || formatMemberId(leaving.id), {
         title: t`remove it from the cluster`,
         why: t`The other members keep running; its data stays on its host.`,
         commands: [quoteAll(['etcdctl', 'member', 'remove', formatMemberId(leaving.id)])],
@@ -91,10 +93,14 @@ const planRemoval = ({ leaving }: ClusterView): Action[] =>
       });
 
 /** Describes the change, with the quorum before and after it, and warns of hosts that are off and of a needless replacement. */
-function describeChange({ input: { observed, retired }, leaving }: ClusterView, change: MemberChange): Findings {
+function describeChange(
+  { input: { observed, retired: inspectedOldHost }, leaving }: ClusterView,
+  change: MemberChange,
+): Findings {
   if (observed === undefined) return [];
   const { retires, skipped } = change;
   const voters = observed.members.filter(({ name, isLearner }) => !isLearner && name !== '').map(({ name }) => name);
+  // In a replacement, the new member may have the name of a current voter.
   const newcomers = change.joins?.filter((name) => leaving !== undefined || !voters.includes(name));
   // An earlier run was interrupted after all new members were promoted.
   if (newcomers?.length === 0) return [];
@@ -107,7 +113,7 @@ function describeChange({ input: { observed, retired }, leaving }: ClusterView, 
       ...(isRemoval && { isLoss: true }),
     }),
     retires !== undefined &&
-      retired === undefined &&
+      inspectedOldHost === undefined &&
       warn('former-host-off', [retires], {
         what: t`${retires.name} could not be reached or inspected, so etcd will not be shut down on that host.`,
         why: t`If the host comes back, its etcd will find that it is no longer a member and serve no requests. Disable the service on that host.`,
@@ -178,17 +184,18 @@ function planRetirement({ input }: ClusterView): Action[] {
   if (retired === undefined) return [];
   const { host, facts } = retired;
   const layout = getLayout(profile, { name: host.name, init: facts.init });
-  // An interrupted run may have taken a pod's manifest out already.
+  // An interrupted run may have parked a static pod's manifest at `waitingFile` already.
   const configText = (facts.files[layout.confFile] ?? facts.files[layout.waitingFile ?? ''])?.content;
   const configCluster = configText === undefined ? undefined : readClusterName(configText);
   const { name } = host;
   const dataFolders = listDataFolders(layout);
   const hasData = dataFolders.some((path) => facts.dataDirs[path]?.exists && !facts.dataDirs[path].empty);
-  // An adopted member that still runs as it was built has data of this cluster, and no configuration.
+  // An adopted member (set up without the wizard) has this cluster's data, but no wizard configuration until a replay.
   const adopted =
     configCluster === undefined && hasData ? state.adopted?.[name.replace(OLD_HOST_SUFFIX, '')] : undefined;
   if (configCluster !== profile.name && !adopted) return [];
   const serviceName = adopted?.service ?? layout.serviceName;
+  // An adopted static pod (`hasAgent`) still has a manifest to move aside.
   const hasConfiguration = !adopted || getRuntime(layout).hasAgent;
   return [
     ...planMemberStop(name, { ...layout, serviceName }, facts.init, t`stop etcd permanently`),
@@ -248,7 +255,7 @@ export function checkControlPlane({ hosts, leaving, profileArg }: ClusterView): 
  * Stops the plan for an etcd version with the known fault `promoted-learners`, which can keep members from starting after later
  * membership changes.
  */
-function checkRelease(cluster: ClusterView, change: MemberChange): Findings {
+function checkMembershipBug(cluster: ClusterView, change: MemberChange): Findings {
   const { input, leaving, hosts } = cluster;
   const { observed } = input;
   if (change.acceptsFaults) return [];

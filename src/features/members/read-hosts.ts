@@ -13,38 +13,39 @@ interface Context {
   hosts: readonly HostAnswer[];
   /** The names of the hosts that a rescue removed from the profile. */
   lost: readonly string[];
+  /** Looks up the hosts that are given by name. */
   lookups: HostLookups;
 }
 
 /** @throws WizardError `usage` */
-export async function readHostArguments(words: readonly string[], context: Context): Promise<JoiningHost[]> {
+export async function readHostArguments(args: readonly string[], context: Context): Promise<JoiningHost[]> {
   const knownHosts = [...context.hosts];
   const joining: JoiningHost[] = [];
-  for (const word of words) {
-    const hosts = await readWord(word, { ...context, hosts: knownHosts });
-    joining.push(...(hosts?.map(toJoiningHost) ?? [{ member: word }]));
+  for (const argument of args) {
+    const hosts = await parseArgument(argument, { ...context, hosts: knownHosts });
+    joining.push(...(hosts?.map(toJoiningHost) ?? [{ member: argument }]));
     knownHosts.push(...(hosts ?? []));
   }
   return joining;
 }
 
-/** @returns undefined if the word is only a member's name */
-async function readWord(word: string, { hosts, lost, lookups }: Context): Promise<HostAnswer[] | undefined> {
-  if (MEMBER_NAME.test(word) && !word.includes('.')) return undefined;
-  if (lost.includes(word) || hosts.some(({ name }) => name === word)) return undefined;
-  // Parsed without the other hosts, the word cannot conflict with any of them.
-  const parsedAlone = await readJoiningHosts(word, [], lookups);
+/** @returns undefined if the argument is only a member's name */
+async function parseArgument(argument: string, { hosts, lost, lookups }: Context): Promise<HostAnswer[] | undefined> {
+  if (MEMBER_NAME.test(argument) && !argument.includes('.')) return undefined;
+  if (lost.includes(argument) || hosts.some(({ name }) => name === argument)) return undefined;
+  // Parsed without the other hosts, the argument cannot conflict with any of them.
+  const parsedAlone = await readJoiningHosts(argument, [], lookups);
   if (!parsedAlone.ok) throw createHostError(parsedAlone.message);
   const [first, ...rest] = parsedAlone.value;
-  const name = /^([^\s=]+)=/.exec(word)?.[1];
+  const name = /^([^\s=]+)=/.exec(argument)?.[1];
   // In NAME=HOST, the parser would take a NAME with dots for a DNS name. Only DNS names after the "=" count.
   if (name !== undefined && first !== undefined && rest.length === 0) {
-    const isAfterName = (dnsName: string) => word.slice(name.length).includes(dnsName);
+    const isAfterName = (dnsName: string) => argument.slice(name.length).includes(dnsName);
     return [{ ...first, name, dnsNames: first.dnsNames.filter(isAfterName) }];
   }
   // An interrupted run may have put this host into the profile already. That entry is no conflict, and its name stays.
   const otherHosts = hosts.filter((host) => !findAtSameAddress(parsedAlone.value, host));
-  const parsed = await readJoiningHosts(word, otherHosts, lookups);
+  const parsed = await readJoiningHosts(argument, otherHosts, lookups);
   if (!parsed.ok) throw createHostError(parsed.message);
   return parsed.value.map((host) => ({ ...host, name: findAtSameAddress(hosts, host)?.name ?? host.name }));
 }
@@ -58,6 +59,7 @@ const createHostError = (message: string): WizardError =>
 /** Formats a host for a printed command. `readHostArguments` reads the result as the same host, without a DNS lookup. */
 export function formatHostArgument({ member, address, dnsName, details }: JoiningHost): string {
   if (address === undefined) return member;
+  // A zone with other characters is left out.
   const zone = /^[\w.-]+$/.test(details?.zone ?? '') ? [`zone=${details?.zone}`] : [];
   return [`${member}=${address}`, details?.dnsNames ?? dnsName ?? [], zone].flat().join(' ');
 }

@@ -12,7 +12,10 @@ import { rescueOperation } from '../rescue/index.ts';
 import { membersOperation } from './operations.ts';
 import { startEmpty } from './start-empty.ts';
 
-/** @returns false if the user went back, so that the choices still apply */
+/**
+ * Asks what the chosen recovery needs, and runs it.
+ * @returns false if the user cancelled or declined, so that the menu offers the choices again
+ */
 async function runChoice(tools: MenuTools, name: string, choice: RecoveryChoice): Promise<boolean> {
   const { io, prompter } = tools;
   if (choice.id === 'update') {
@@ -29,6 +32,7 @@ async function runChoice(tools: MenuTools, name: string, choice: RecoveryChoice)
     const { member, address, more } = choice;
     return (await membersOperation.perform(io, name, { verb: 'add', member, address, more })).outcome !== 'declined';
   }
+  // Removes one member, or replaces it: on its own host, or for `move` on another one.
   if ('member' in choice) {
     const { id, member } = choice;
     const address =
@@ -40,6 +44,7 @@ async function runChoice(tools: MenuTools, name: string, choice: RecoveryChoice)
   if (choice.id === 'start-empty')
     return (await runWithFrontend(io, name, (run) => startEmpty(io, name, run))).outcome !== 'declined';
   if (choice.id === 'rescue') return (await rescueOperation.perform(io, name, {})).outcome !== 'declined';
+  // The remaining choice is to restore a backup.
   await (await import('../snapshots/menu.ts')).restoreWithPrompts(tools, name);
   return true;
 }
@@ -78,7 +83,7 @@ export async function replayOrRecover(tools: MenuTools, name: string): Promise<(
   const retry = async () => {
     close();
     await replayWithPrompts(io, prompter, name).catch((thrown: unknown) => {
-      // Scripts that pipe answers into the menu do not expect another one.
+      // Scripts that pipe answers into the menu do not expect the recovery menu, so they get the error.
       if (io.interactive) recovery = findRecovery(thrown);
       if (recovery === undefined) throw thrown;
     });

@@ -6,8 +6,10 @@
  * old settings, and then they move to their new addresses one at a time.
  *
  * etcd accepts a peer only if its certificate has the address that it dials from. A host therefore dials the other members from
- * its old address until its member has its new certificate. No other connection changes. A host that still has its old address,
+ * its old address until its member has its new certificate. Other traffic is unaffected. A host that still has its old address,
  * as after plugging in a cable, gets certificates with both addresses instead.
+ *
+ * A member is "displaced" if another member's host now has its old address (swap.ts). `cluster.serves`: there is a quorum.
  */
 
 import { isIP } from 'node:net';
@@ -26,7 +28,7 @@ import { planUpdate, splitActions, stopsForFiles } from './move-steps.ts';
 import { listDisplaced } from './swap.ts';
 
 /** Whether an earlier run has added temporary addresses or routes on the host, and not removed them yet. */
-const hasOldAddresses = ({ facts }: HostView): boolean => facts.files[OLD_ADDRESSES_FILE] !== undefined;
+const hasTemporaryAddresses = ({ facts }: HostView): boolean => facts.files[OLD_ADDRESSES_FILE] !== undefined;
 
 /** The IP address by which the others know the member, if its host has another one now. A peer URL with a DNS name has none. */
 function findFormerAddress({ current, hasStarted, host }: HostView): string | undefined {
@@ -43,7 +45,7 @@ const getFormerUrls = ({ current, member }: HostView): string[] =>
 /** Whether the members need their old addresses for a quorum. Once a reunion has begun, this stays true until all have moved. */
 export function needsReunion(cluster: ClusterView): boolean {
   const { serves, hosts } = cluster;
-  if (serves && !hosts.some(hasOldAddresses)) return false;
+  if (serves && !hosts.some(hasTemporaryAddresses)) return false;
   if (listDisplaced(cluster).length > 0) return true;
   return hosts.some((view) => view.hasStarted && !getFormerUrls(view).includes(view.member.peerUrl));
 }
@@ -69,6 +71,7 @@ export function planReunion(cluster: ClusterView, view: HostView, actions: reado
   const oldAddress = lostAddresses.get(name);
   const displaced = listDisplaced(cluster);
   const device = facts.addresses.find(({ address }) => normalizeIp(address) === normalizeIp(host.address))?.interface;
+  // Where this host dials each other member: `before` until that member has moved, `now` afterward.
   const peers = cluster.hosts.flatMap((each) => {
     if (each.name === name) return [];
     const now = each.host.address;
@@ -103,9 +106,10 @@ export function planReunion(cluster: ClusterView, view: HostView, actions: reado
   });
   const listed = observed && findListed(observed.members, member);
   const listedUrls = listed?.peerUrls ?? getFormerUrls(view);
+  // Certificates with both addresses can be written before the member's turn, unless that would stop a serving member.
   const keepsBothAddresses = listKeptAddresses(cluster, view).length > 0 && !(cluster.serves && stopsForFiles(actions));
   const { early, atTurn } = keepsBothAddresses ? splitActions(view, actions) : { early: [], atTurn: actions };
-  const isRestarted =
+  const needsRestart =
     !getFormerUrls(view).includes(member.peerUrl) || actions.some((action) => action.kind === 'restart');
   const moveActions: Action[] = [
     ...(listedUrls.includes(member.peerUrl) ? [] : planUpdate(view, listedUrls, listed?.id)),
@@ -121,7 +125,7 @@ export function planReunion(cluster: ClusterView, view: HostView, actions: reado
           source: host.address,
         })),
     ...atTurn.filter((action) => !isStart(action)),
-    ...(!isRestarted
+    ...(!needsRestart
       ? []
       : planAction('restart', name, {
           title: t`restart the member`,
@@ -130,6 +134,7 @@ export function planReunion(cluster: ClusterView, view: HostView, actions: reado
           wasRunning: true,
         })),
   ];
+  // With a displaced member, the swap step starts all members instead.
   const firstStart = cluster.serves || displaced.length > 0 ? [] : startWithOldSettings;
   return [...addressActions, ...early, ...firstStart, ...toRound(2, moveActions)];
 }
@@ -138,12 +143,13 @@ export function planReunion(cluster: ClusterView, view: HostView, actions: reado
 export function planOldAddressRemoval(cluster: ClusterView): Action[] {
   const usesOldAddresses = needsReunion(cluster) && listLostAddresses(cluster).size > 0;
   return cluster.hosts.flatMap((view) =>
-    usesOldAddresses || hasOldAddresses(view)
+    usesOldAddresses || hasTemporaryAddresses(view)
       ? planAction('old-address', view.name, {
           id: `old-address:${view.name}:end`,
           title: t`remove any remaining old addresses`,
           why: t`All members have their new addresses.`,
           commands: [`while read -r line; do ip $line; done <${OLD_ADDRESSES_FILE}`],
+          // Without a device and peers, the step only undoes the earlier changes.
           device: '',
           peers: [],
           source: view.host.address,
@@ -153,6 +159,7 @@ export function planOldAddressRemoval(cluster: ClusterView): Action[] {
   );
 }
 
+/** Explains the temporary addresses to the user, in a note of the plan. */
 export function checkReunion(cluster: ClusterView): Findings {
   const lostAddresses = listLostAddresses(cluster);
   if (!needsReunion(cluster) || lostAddresses.size === 0) return [];

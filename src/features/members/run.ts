@@ -67,7 +67,10 @@ function readAddresses(name: string | undefined, given: readonly string[]): Pick
   return { addresses: Object.fromEntries(pairs) };
 }
 
-/** @throws WizardError `bad-input`, `bad-profile` */
+/**
+ * @param reference the profile's name or path, as the user typed it
+ * @throws WizardError `bad-input`, `bad-profile`
+ */
 export async function buildRequest(
   io: CommandIo,
   loaded: LoadedProfile,
@@ -78,11 +81,11 @@ export async function buildRequest(
   if (firstHost === undefined) return buildChange(io, loaded, reference, options);
   const { address, dnsName } = options;
   const lostHosts = await readLostHosts(new ClusterState(io.paths.state, loaded.profile.name));
-  const words = [
+  const hostArguments = [
     address === undefined || firstHost.includes('=') ? firstHost : `${firstHost}=${address}`,
     ...otherHosts,
   ];
-  const [first, ...more] = await readHostArguments(words, {
+  const [first, ...more] = await readHostArguments(hostArguments, {
     hosts: loaded.profile.hosts,
     lost: lostHosts.map(({ name }) => name),
     lookups: createWizardLookups(io),
@@ -112,6 +115,7 @@ async function buildChange(
 ): Promise<ConvergeRequest> {
   const state = new ClusterState(io.paths.state, loaded.profile.name);
   const formerUrls = listClientUrls(loaded);
+  // Hosts that a rescue removed from the profile. One that is added again gets its earlier settings.
   const lost = await readLostHosts(state);
   const findLost = (name: string | undefined) => lost.find((host) => host.name === name)?.entry;
   const change = {
@@ -125,13 +129,14 @@ async function buildChange(
   };
   const { name = '', newName = name } = change;
   const furtherChanges = more.map(
-    ({ member: name, ...place }): Change => ({ verb, name, lost: findLost(name), ...place }),
+    ({ member: name, ...location }): Change => ({ verb, name, lost: findLost(name), ...location }),
   );
   const profileArg = quote(reference);
   const newFolders = verb === 'replace' ? await readNewFolders(loaded, state) : {};
   const edit = (file: ProfileFile): ProfileFile => {
     const edited = [change, ...furtherChanges].reduce((hosts, each) => editHosts(hosts, each, profileArg), file.hosts);
     const hosts = edited.map((host) => (host.name === newName ? { ...newFolders, ...host } : host));
+    // Client programs that run on a member's host stay on that machine.
     return followMembers(file, { ...file, hosts }, [name, newName]);
   };
   const file = edit(loaded.file);
@@ -150,7 +155,9 @@ async function buildChange(
   if (hostWithoutDnsName && loaded.profile.addressing === 'dns')
     throw createNameError(loaded.profile, hostWithoutDnsName.name, verb);
   const { profile } = readProfile(writeProfile(file), t`${loaded.profile.name} with this change`);
+  // The change must not switch the cluster between DNS names and addresses.
   if (profile.addressing !== loaded.profile.addressing) throw createNameError(loaded.profile, newName, verb);
+  // The wizard does not edit a profile that was given by its path.
   if (!loaded.stored && !isDeepStrictEqual(file, loaded.file))
     throw createOwnFileError(loaded, [
       t`Add these hosts to the file, then run the same command again:`,
@@ -181,7 +188,8 @@ async function buildChange(
   return {
     ...request,
     operation,
-    // A removed host stays in the profile until the end, so that an interrupted run can be continued there.
+    // The edit is saved once the certificates are signed. A removal is saved only after the final verification, so that an
+    // interrupted run still finds the host in the profile.
     edit: { apply: edit, when: verb === 'remove' ? 'verified' : 'signed' },
   };
 }

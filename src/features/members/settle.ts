@@ -27,6 +27,7 @@ import type { MemberChange } from './plan.ts';
 import { describeQuorum } from './plan.ts';
 
 /**
+ * Makes these decisions for one change.
  * @returns `hosts`: the members and the hosts that join. A removal leaves out members that are down, as `skipped`.
  * @throws WizardError `quorum` if the cluster would lose its quorum, or has none
  */
@@ -38,11 +39,12 @@ export async function settleMembers(
   const { profile } = options;
   const observed = await observe(options, transports, request.isMidMove === true);
   if (observed === undefined || observed.serving.length === 0) throw createQuorumError(options, observed);
+  // A resumed run keeps the earlier decision. That member may have been removed already.
   const leaving = request.continues
     ? observed.members.find(({ id }) => id === request.leavingId)
     : findLeaving(request, observed.members, profile);
-  if (!leaving && !request.joins && !request.retires && !request.continues)
-    throw createUnknownMemberError(options, request, observed);
+  const hasNothingToChange = !leaving && !request.joins && !request.retires && !request.continues;
+  if (hasNothingToChange) throw createUnknownMemberError(options, request, observed);
   assertQuorumStays(options, request, observed, leaving);
   const stayingMembers = observed.members.filter((each) => each !== leaving);
   const participants = listMembers(profile).filter(
@@ -55,6 +57,7 @@ export async function settleMembers(
     ({ name }) => participants.some((member) => member.name === name) && !skipped.includes(name),
   );
   return {
+    // `isMidMove`: an earlier `member update` has not finished.
     hosts: request.isMidMove ? hosts.map((host) => toPresentAddress(host, stayingMembers)) : hosts,
     ...(request.joins && { joins: orderJoins(request.joins, participants, stayingMembers) }),
     ...(skipped.length > 0 && { skipped }),
@@ -75,6 +78,7 @@ function orderJoins(joins: readonly string[], hosts: readonly Member[], members:
   return joins.toSorted((one, other) => rank(one) - rank(other));
 }
 
+/** Reads the live member list, and which members serve requests. Returns undefined if no member answers. */
 async function observe(
   { profile, state, signal }: ConvergeOptions,
   transports: ReadonlyMap<string, Transport>,
@@ -122,6 +126,7 @@ export function findLeaving(
   if (leaves === undefined) return undefined;
   const candidate = findListed(members, leaves) ?? members.find(({ id }) => formatMemberId(id) === leaves.name);
   const successor = listMembers(profile).find(({ name }) => joins?.includes(name));
+  // etcd lists a member without a name until its first start.
   const isJoining = candidate?.isLearner || candidate?.name === '';
   return isJoining && successor && candidate.peerUrls.includes(successor.peerUrl) ? undefined : candidate;
 }
@@ -163,6 +168,7 @@ function assertQuorumStays(
     throw new WizardError('quorum', what, { step: 'membership', why, next });
   };
   const learner = members.find((each) => each.isLearner && each !== leaving);
+  // A learner that has not started has no name yet, so its host is found by the peer URL.
   const learnerHost = learner && listMembers(profile).find(({ peerUrl }) => learner.peerUrls.includes(peerUrl))?.name;
   if (learner !== undefined && joins !== undefined && !joins.includes(learner.name || (learnerHost ?? ''))) {
     const name = learner.name || learnerHost || formatMemberId(learner.id);

@@ -39,12 +39,13 @@ async function handLeadershipOver(
 ): Promise<void> {
   const target = await getHealthTarget(context);
   const { members } = await sampleCluster(target);
-  const follower = members.find(
+  // No follower matches unless the leaving member is the leader.
+  const followerId = members.find(
     ({ role, sample }) => role === 'follower' && sample.quorumRead && sample.leaderId === memberId,
   )?.sample.memberId;
-  if (follower === undefined) return;
+  if (followerId === undefined) return;
   const leader = { ...target, members: [{ name: host, clientUrl }] };
-  await transferLeadership(leader, { from: memberId, to: follower }, context.signal);
+  await transferLeadership(leader, { from: memberId, to: followerId }, context.signal);
 }
 
 const addMember = (context: ApplyContext, action: ActionOf<'member-add'>): Promise<void> =>
@@ -67,30 +68,31 @@ export const MEMBER_STEPS: Operation['steps'] = {
 /** Longer than TimeoutStopSec of the unit. */
 const STOP_MS = 90_000;
 
+/** Turns the marker with which the script has failed into a sentence. */
 function explainAddressFailure(output: string, oldAddress: string): string {
   if (output.includes('@taken')) return t`Another device is responding at ${oldAddress}.`;
   if (output.includes('@apart')) return t`A router between the members has no route to their old addresses.`;
   return t`Even root cannot change this host’s addresses, as in some containers.`;
 }
 
-/** Adds or removes the temporary addresses and routes of a reunion (reunite.ts). */
+/** Adds or removes the temporary addresses and routes by which members with new addresses find each other (reunite.ts). */
 export async function setOldAddress(
   context: ApplyContext,
-  { host, device, own = '', source, peers, stops }: ActionOf<'old-address'>,
+  { host, device, own: oldAddress = '', source, peers, stops }: ActionOf<'old-address'>,
 ): Promise<void> {
   const wasTouched = context.touched.has(host);
   if (stops) await context.service.stop(getTransport(context, host), { timeoutMs: STOP_MS, signal: context.signal });
   await runScript(context, host, SCRIPT, {
-    args: [OLD_ADDRESSES_FILE, device, own, source, ...peers.map(({ before, now }) => `${before},${now}`)],
+    args: [OLD_ADDRESSES_FILE, device, oldAddress, source, ...peers.map(({ before, now }) => `${before},${now}`)],
     step: t`old address`,
     what: t`the old addresses cannot be used during the change`,
-    explain: (output) => explainAddressFailure(output, own),
+    explain: (output) => explainAddressFailure(output, oldAddress),
     next: [
       t`No data is lost. Restore the hosts’ old addresses in the router’s DHCP settings or in their network configuration, and put them back in the profile.`,
       t`The cluster will then work as before. After that, move one host at a time.`,
     ],
   }).catch((thrown: unknown) => {
-    // The script undoes its own changes when it fails.
+    // The script undoes its own changes when it fails, so the host does not count as changed (`touched`).
     if (!wasTouched) context.touched.delete(host);
     throw thrown;
   });

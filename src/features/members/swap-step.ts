@@ -14,12 +14,12 @@ import type { ActionOf } from '../../plan/types.ts';
 
 type Swap = ActionOf<'member-swap'>;
 
-/** Members on slow disks take long to start. */
+/** How long the change is retried while there is no quorum. Members on slow disks take long to start. */
 const QUORUM_MS = 180_000;
 
 /**
- * etcd refuses a peer URL that another member has, so that member is first moved to port 1. It keeps its old address, by which
- * an interrupted run finds it.
+ * etcd refuses a peer URL that another member has, so the URL's holder is first moved to port 1. The holder keeps the
+ * IP address, by which a resumed run finds it.
  */
 const toUnusedPort = (url: string): string => url.replace(/:\d+$/, ':1');
 
@@ -44,6 +44,7 @@ async function updateUrls(client: EndpointClient, wanted: Swap['members']): Prom
 export async function swapMembers(context: ApplyContext, action: Swap): Promise<void> {
   const abortOnFailure = new AbortController();
   const sharedContext = { ...context, signal: AbortSignal.any([context.signal, abortOnFailure.signal]) };
+  // These restart actions are not shown, so they need no texts.
   const starts = action.starts
     .flatMap((host) => planAction('restart', host, { title: '', why: '', wasRunning: false }))
     .filter(isStart);
@@ -57,6 +58,7 @@ export async function swapMembers(context: ApplyContext, action: Swap): Promise<
   };
   try {
     await Promise.all([
+      // The callback runs each start as it is, without reporting it as a step of its own.
       starts.length > 0 && startTogether(sharedContext, starts, (_context, _start, work) => work(), statesBefore),
       changeThroughApi(sharedContext, action, change, (client) => updateUrls(client, action.members)),
     ]);

@@ -24,7 +24,7 @@ declare module '../../plan/types.ts' {
   }
 }
 
-/** The member's registered address, and the host that has it now. */
+/** If the member is displaced: its address in the member list, and as `by` the host that has that address now. */
 function findTakenAddress(cluster: ClusterView, view: HostView): { address: string; by: string } | undefined {
   const urls = findEntry(cluster, view)?.peerUrls ?? view.current?.ETCD_INITIAL_ADVERTISE_PEER_URLS?.split(',');
   const [address] = listUrlHosts(urls);
@@ -41,6 +41,8 @@ export function planSwap(cluster: ClusterView): Action[] {
   const [first] = displaced;
   if (first === undefined) return [];
   const members = displaced.map(({ name, member }) => ({ name, peerUrl: member.peerUrl }));
+  // With a quorum (`serves`), the URLs change in round 1, before the restarts. Without one, the step restarts all
+  // members itself, in round 2, after their files are written.
   return planAction('member-swap', first.name, {
     title: cluster.serves
       ? t`change the peer URLs of ${formatList(displaced)}`
@@ -67,7 +69,9 @@ function checksRecipient({ version = '3.4.0' }: HostView): boolean {
 export function checkSwap(cluster: ClusterView): Findings {
   const displaced = listDisplaced(cluster);
   const hasUndisplacedMember = displaced.length < cluster.hosts.length;
-  if (displaced.length === 0 || cluster.serves || (hasUndisplacedMember && displaced.every(checksRecipient))) return [];
+  if (displaced.length === 0 || cluster.serves) return [];
+  const canRegainQuorumSafely = hasUndisplacedMember && displaced.every(checksRecipient);
+  if (canRegainQuorumSafely) return [];
   const taken = displaced.map((view) => ({ name: view.name, ...findTakenAddress(cluster, view) }));
   const changes = taken.map(({ name, address, by }) => t`${by} now has ${address}, which belonged to ${name}`);
   return stop(

@@ -34,16 +34,18 @@ function findOutdatedEntry(cluster: ClusterView, view: HostView): EtcdMember | u
 const hasMovingMember = (cluster: ClusterView): boolean => cluster.hosts.some((view) => isMoving(cluster, view));
 
 /**
- * The steps of one host, unless a reunion is needed. Certificates come in round 1, because hosts may already dial from their new
+ * The steps of one host, unless the members first have to find each other again (reunite.ts).
+ * Certificates come in round 1, because hosts may already dial from their new
  * addresses. The rest follows in round 2, host by host, together with any restarts that other members need.
  */
 function planMove(cluster: ClusterView, view: HostView, actions: Action[]): Action[] {
   if (listDisplaced(cluster).includes(view)) return toRound(2, actions);
   const listed = findOutdatedEntry(cluster, view);
-  const takesTurn = cluster.serves && hasMovingMember(cluster) && actions.some(isStart);
-  if (listed === undefined && !takesTurn) return actions;
+  const restartsDuringMove = cluster.serves && hasMovingMember(cluster) && actions.some(isStart);
+  if (listed === undefined && !restartsDuringMove) return actions;
   const update = listed ? planUpdate(view, listed.peerUrls, listed.id) : [];
-  if (!isMoving(cluster, view) || stopsForFiles(actions) || dropsOldHost(cluster, view, actions))
+  // In these cases the certificates are not written ahead of the member's turn.
+  if (!isMoving(cluster, view) || stopsForFiles(actions) || dropsOldSan(cluster, view, actions))
     return toRound(2, [...update, ...actions]);
   const { early, atTurn } = splitActions(view, actions);
   return [...early, ...toRound(2, [...update, ...atTurn])];
@@ -53,10 +55,10 @@ function planMove(cluster: ClusterView, view: HostView, actions: Action[]): Acti
  * Whether the new certificates lack a name or address of the old configuration: an address that the host has lost, or an old DNS
  * name, for which the CA may have stopped signing. Such certificates are written only together with the new configuration.
  */
-function dropsOldHost(cluster: ClusterView, view: HostView, actions: readonly Action[]): boolean {
+function dropsOldSan(cluster: ClusterView, view: HostView, actions: readonly Action[]): boolean {
   const names = listOldHosts(cluster, view);
-  const leaves = actions.flatMap((action) => (action.kind === 'files' ? action.leaves : []));
-  return leaves.some((leaf) => leaf.role !== 'client' && names.some((name) => !isValidForHost(leaf, name)));
+  const newCertificates = actions.flatMap((action) => (action.kind === 'files' ? action.leaves : []));
+  return newCertificates.some((leaf) => leaf.role !== 'client' && names.some((name) => !isValidForHost(leaf, name)));
 }
 
 /**
@@ -98,6 +100,7 @@ export const MEMBER_UPDATE: OperationPlan = {
   arrangeHost,
   arrange: (cluster, actions) => ({
     actions: [...planOldAddressRemoval(cluster), ...planSwap(cluster), ...orderTurns(cluster, actions)],
+    // `scattered`: while addresses change, each member is reached on its host's loopback address.
     ...((needsReunion(cluster) || cluster.hosts.some((view) => listOldHosts(cluster, view).length > 0)) && {
       scattered: true,
     }),

@@ -6,6 +6,8 @@
 ##
 ## While the host has its old address, it dials its peers from that one, which its certificate has. The kernel removes the
 ## address after an hour, and with it the routes that use it. A failure leaves nothing behind.
+## On a failure it prints `@denied` (addresses cannot be changed), `@apart` (a peer is behind a router) or `@taken`
+## (another device has the old address).
 file=$1 device=$2 own=$3 source=$4
 shift 4
 case $source in *:*) bits=128 flags=nodad ;; *) bits=32 flags= ;; esac
@@ -17,8 +19,10 @@ restore() {
 fail() { printf '%s\n' "$1"; restore; exit 1; }
 command -v ip >/dev/null || fail @denied
 command -v ping >/dev/null || ping() { busybox ping "$@"; }
+## `had` is not empty if an earlier run has added the old address. The test for another device is then skipped.
 had=$(grep -sxF "address del $own/$bits dev $device" "$file")
 restore
+## Without an old address and without peers, there is nothing to add.
 [ -n "$own$*" ] || exit 0
 for peer in "$@"; do
   case $(ip route get "${peer#*,}" 2>/dev/null) in *' via '*) fail @apart ;; esac
@@ -39,6 +43,7 @@ if [ -n "$own" ]; then
     ip address add "$own/$bits" dev "$device" || fail @denied
 fi
 for peer in "$@"; do
+  ## A route to the peer's old address, and also to its present one if this host uses its own old address.
   for address in "${peer%,*}" ${own:+"${peer#*,}"}; do
     printf '%s\n' "route del $address/$bits dev $device" >>"$file"
     ip route replace "$address/$bits" dev "$device" src "$source" || fail @denied
