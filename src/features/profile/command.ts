@@ -13,27 +13,27 @@ export function defineProfileCommands(profile: CliCommand): void {
       'etcd-wizard profile validate ./three-pis.yaml',
       'etcd-wizard profile import ./three-pis.yaml',
     );
-  const commands = () => import('./run.ts');
-  const add = (usage: string, description: string, ...lines: string[]): CliCommand =>
+  const loadCommands = () => import('./run.ts');
+  const add = (usage: string, description: string, ...examples: string[]): CliCommand =>
     profile
       .command(usage)
       .description(description)
-      .examples(...lines.map((line) => `etcd-wizard profile ${line}`));
-  add('list', 'list saved profiles', 'list', 'list --json').runs(async (io) => (await commands()).listProfiles(io));
+      .examples(...examples.map((line) => `etcd-wizard profile ${line}`));
+  add('list', 'list saved profiles', 'list', 'list --json').runs(async (io) => (await loadCommands()).listProfiles(io));
   add('show <profile>', 'print a profile', 'show homelab').runs(async (io, name: string) =>
-    (await commands()).showProfile(io, name),
+    (await loadCommands()).showProfile(io, name),
   );
   add('edit <profile>', 'edit a profile in your editor; it is validated before saving', 'edit homelab').runs(
     async (io, name: string) => (await import('./edit.ts')).editProfile(io, name),
   );
   add('validate <profile>', 'validate a profile and list all errors', 'validate ./three-pis.yaml').runs(
-    async (io, name: string) => (await commands()).validateProfile(io, name),
+    async (io, name: string) => (await loadCommands()).validateProfile(io, name),
   );
   add('path <profile>', 'print the path of a profile', 'path homelab').runs(async (io, name: string) =>
-    (await commands()).showProfilePath(io, name),
+    (await loadCommands()).showProfilePath(io, name),
   );
   add('delete <profile>', 'delete a saved profile; hosts and certificates are not changed', 'delete homelab').runs(
-    async (io, name: string) => (await commands()).deleteProfile(io, name),
+    async (io, name: string) => (await loadCommands()).deleteProfile(io, name),
   );
   add(
     'recover <user@host...>',
@@ -61,7 +61,7 @@ export function defineProfileCommands(profile: CliCommand): void {
     .option('--name <name>', 'save it under another name')
     .option('--passphrase-file <file>', 'passphrase for a file written by "export --with-state"')
     .runs(async (io, file: string, options: { name?: string; passphraseFile?: string }) =>
-      (await commands()).importProfile(io, file, options),
+      (await loadCommands()).importProfile(io, file, options),
     );
   add(
     'export <profile> [file]',
@@ -75,6 +75,6 @@ export function defineProfileCommands(profile: CliCommand): void {
     .option('--passphrase-file <file>', 'file with that passphrase; default: prompt')
     .option('--answers', 'write answers for "new --answers" instead')
     .runs(async (io, name: string, file: string | undefined, options: ExportOptions) =>
-      (await commands()).exportProfile(io, name, file, options),
+      (await loadCommands()).exportProfile(io, name, file, options),
     );
 }

@@ -38,6 +38,7 @@ export async function editProfile(io: CommandIo, reference: string): Promise<num
   let text = originalText;
   try {
     for (;;) {
+      // The copy is read even if the editor fails, so that its edits are kept.
       const editorError = await runEditor(io.environment, copy).catch((thrown: unknown) => thrown);
       text = decodeText(await readFile(copy));
       if (editorError !== undefined) throw editorError;
@@ -69,11 +70,13 @@ export async function editProfile(io: CommandIo, reference: string): Promise<num
   }
 }
 
+/** Prints the lines on standard error, and returns the exit code 0. */
 function report(io: CommandIo, ...lines: string[]): number {
   for (const line of lines) io.err(line);
   return EXIT.ok;
 }
 
+/** @param name the name that a saved profile has to keep; undefined for a profile given by its path */
 function findError(text: string, path: string, name: string | undefined): WizardError | undefined {
   try {
     const { file, profile } = readProfile(text, path);

@@ -23,7 +23,7 @@ type ImportIo = Pick<CommandIo, 'paths' | 'environment'>;
 export interface ReadImport extends PendingImport {
   /** What to do because the profile came without its state. */
   advice: string[];
-  /** The data of a recovery kit. */
+  /** The path of the snapshot that lies beside the pack, if the two form a recovery kit. */
   snapshot?: string | undefined;
 }
 
@@ -46,16 +46,17 @@ export async function readImport(
   const loaded = await store.load(isPath(file) ? file : `./${file}`);
   refuseSecrets(loaded.file);
   const { profile } = loaded;
-  const target = name ?? profile.name;
+  const savedName = name ?? profile.name;
   // This throws if the name is not valid.
-  store.path(target);
+  store.path(savedName);
   const lacksCa =
-    hasOwnAuthority(profile) && isSetUpElsewhere(profile, await new ClusterState(io.paths.state, target).read());
+    hasOwnAuthority(profile) && isSetUpElsewhere(profile, await new ClusterState(io.paths.state, savedName).read());
   return {
-    name: target,
+    name: savedName,
+    // What the profile would contact, run and write to. The user reviews it before `save` is called.
     access: listReach(loaded),
     advice: lacksCa ? adviseOnImport(profile.name) : [],
-    save: () => store.saveText(loaded.text, loaded.path, target),
+    save: () => store.saveText(loaded.text, loaded.path, savedName),
   };
 }
 
@@ -78,7 +79,7 @@ async function unpack(
     });
   const { files, replaced } = withPublicCopies(packed, io.environment.HOME || undefined);
   const cluster = { ...packed, files };
-  const { lines, isOther } = describeState(cluster);
+  const { lines, isOther: isOtherCaSigning } = describeState(cluster);
   return {
     name: packed.name,
     access: [
@@ -87,7 +88,7 @@ async function unpack(
       ...replaced.map((path) => t`${cleanLine(path)} is not on this computer. The profile will use the packed copy.`),
       ...(packed.isUpdate ? [t`It replaces this computer’s older profile and state. Copies of both are kept.`] : []),
     ],
-    ...(isOther && { consent: t`Allow that CA to sign until then?` }),
+    ...(isOtherCaSigning && { consent: t`Allow that CA to sign until then?` }),
     advice: [],
     snapshot: findKitSnapshot(file.path),
     save: () => savePacked(io, store, cluster, file.path),

@@ -6,6 +6,7 @@ import { t } from '../../base/language.ts';
 import type { Feature } from '../../runner/feature.ts';
 import { defineProfileCommands } from './command.ts';
 
+/** A recovery kit is a snapshot together with an encrypted export of the profile and its CA. */
 const NEW_KIT: AppStep = { title: t`save a new recovery kit`, key: KIT_KEY, page: 'recovery-kit', after: ['success'] };
 
 export const profile: Feature = {
@@ -19,6 +20,7 @@ export const profile: Feature = {
       position: 7,
       title: t`Profile`,
       detail: t`view it, or export it for another computer`,
+      // Recommended commands that the app can run at a key press.
       steps: {
         'profile pull': () => ({
           title: t`pull the changes; shows them first`,

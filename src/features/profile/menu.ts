@@ -42,12 +42,16 @@ export const listProfileEntries = ({ io, services, prompter }: MenuTools, name: 
 
 /** @returns the name of the imported cluster; undefined if the user went back */
 export async function importWithPrompts({ services, prompter }: MenuTools): Promise<string | undefined> {
+  // A pack is an encrypted export. For one, `readImport` returns a function that takes the passphrase.
   const packs = await services.findPacks();
   const file = await chooseOrType(prompter, packs.length > 0 ? t`Which file? Number or path` : t`File`, packs);
   if (file === undefined) return undefined;
-  const read = await services.readImport(file);
+  const importOrUnlock = await services.readImport(file);
   const { name, access, consent, save } =
-    typeof read === 'function' ? await read(await (await import('./pack.ts')).promptPassphrase(prompter, false)) : read;
+    typeof importOrUnlock === 'function'
+      ? await importOrUnlock(await (await import('./pack.ts')).promptPassphrase(prompter, false))
+      : importOrUnlock;
+  // `access` lists what the profile would contact. `consent` is an extra question that some packs need.
   prompter.print(...access);
   for (const question of [consent ?? [], t`Import ${name}?`].flat())
     if (!(await prompter.confirm(question, false))) {

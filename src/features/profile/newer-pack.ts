@@ -38,16 +38,17 @@ function listAuthorities(files: StateFiles): string[] {
  * A pack is newer if it knows every CA that this computer trusts, and its last applied change is not an earlier one.
  */
 export async function isNewerPack(state: ClusterState, files: StateFiles): Promise<boolean> {
-  const [{ ca, provedAt = 0 }, lastApplied] = await Promise.all([state.read(), readLastApplied(state)]);
+  const [{ ca, provedAt: verifiedAt = 0 }, lastApplied] = await Promise.all([state.read(), readLastApplied(state)]);
   if (ca.client === undefined) return false;
   const packAuthorities = listAuthorities(files);
   if (!inspectCertificates(ca.client.certificatePem).every((each) => packAuthorities.includes(identifyAuthority(each))))
     return false;
+  // The serial number rises with each change that is applied to the cluster.
   const serial = seenSchema.safeParse(readJsonFile(files, LAST_APPLIED)).data?.serial;
   if (serial !== undefined) return serial >= (lastApplied?.serial ?? 0);
-  // Packs of 1.1 and earlier have no serial number.
+  // Packs of 1.1 and earlier have no serial number, so the times of the last successful verification are compared.
   const cluster = readJsonFile(files, 'cluster.json');
-  return isObject(cluster) && Number(cluster.provedAt) > provedAt;
+  return isObject(cluster) && Number(cluster.provedAt) > verifiedAt;
 }
 
 /**
@@ -56,9 +57,10 @@ export async function isNewerPack(state: ClusterState, files: StateFiles): Promi
  */
 export async function replaceState(state: ClusterState, cluster: string, files: StateFiles): Promise<void> {
   const { folder } = state;
-  const [localFiles, { resolved: before }] = await Promise.all([readStateFiles(folder, cluster), state.read()]);
+  const [localFiles, { resolved: localResolved }] = await Promise.all([readStateFiles(folder, cluster), state.read()]);
   await cp(folder, `${folder}.before-${formatStamp(Date.now())}`, { recursive: true, force: false });
   const isSameCa = `${localFiles['ca.pem']}` === `${files['ca.pem']}`;
+  // If the CA is the same, its keys stay even if the pack lacks them.
   const isKept = (path: string) =>
     path in files || !OBSOLETE_IF_ABSENT.test(path) || (isSameCa && /^(?:peer-)?ca-key/.test(path));
   for (const path of Object.keys(localFiles)) if (!isKept(path)) await rm(join(folder, path), { force: true });
@@ -67,8 +69,9 @@ export async function replaceState(state: ClusterState, cluster: string, files: 
   );
   const merged = { ...files, [CLIENT_LOG]: Buffer.from(`${[...clientLogLines].join('\n')}\n`) };
   for (const [path, content] of Object.entries(merged)) await writeAtomic(join(folder, path), content, 0o600);
+  // The state is now the pack's. This computer's earlier revocations are added to it.
   const { resolved } = await state.read();
-  if (resolved?.token === undefined || before?.revoked === undefined) return;
-  const revoked = uniqueBy([...(resolved.revoked ?? []), ...before.revoked], ({ serial }) => serial);
+  if (resolved?.token === undefined || localResolved?.revoked === undefined) return;
+  const revoked = uniqueBy([...(resolved.revoked ?? []), ...localResolved.revoked], ({ serial }) => serial);
   await state.saveResolved({ versions: {}, ...resolved, token: resolved.token, revoked });
 }

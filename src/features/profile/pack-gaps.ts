@@ -14,12 +14,14 @@ interface Packed {
   files: StateFiles;
   /** Files that the profile names, but that could not be read into the pack. */
   unread: readonly string[];
-  /** The key file of an existing CA. It may be the same file as the CA's certificate. */
+  /** The key file of a CA that the user has supplied. It may be the same file as the CA's certificate. */
   keyFile: string | undefined;
 }
 
+/** Names the secret that is needed to sign certificates and that the pack lacks, if any. */
 function findSigningGap(profile: Profile, { files, keyFile }: Packed): string | undefined {
   if (hasOwnAuthority(profile)) {
+    // During a rotation, the new CA's key is the one that counts.
     const key = files['next-ca-key.pem'] ?? files['ca-key.pem'];
     if (key === undefined) return t`the CA’s private key`;
     return isEncryptedKey(key.toString()) ? t`the passphrase of the CA’s key` : undefined;

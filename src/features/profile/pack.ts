@@ -52,7 +52,10 @@ export interface OpenedCluster {
   isUpdate?: true;
 }
 
-/** @throws WizardError `no-terminal` without a terminal; `bad-input` if the two entries differ */
+/**
+ * Reads the pack's passphrase from `file`, or asks for it. A new one (`isNew`) must be strong, and is typed twice.
+ * @throws WizardError `no-terminal` without a terminal; `bad-input` if the two entries differ
+ */
 export async function askPassphrase(io: PackIo, file: string | undefined, isNew: boolean): Promise<string> {
   if (file !== undefined) {
     const passphrase = await readSecretFile(file);
@@ -83,7 +86,7 @@ export async function promptPassphrase(prompter: Prompter, isNew: boolean): Prom
 }
 
 /**
- * @returns a function that writes the pack to an absolute path, and returns what the other computer needs
+ * @returns a function that writes the pack to an absolute path, and returns warnings and instructions for the user
  * @throws WizardError `bad-input` if there is no state to pack
  */
 export async function preparePack(io: CommandIo, { profile, text, stored, path }: LoadedProfile) {
@@ -98,7 +101,7 @@ export async function preparePack(io: CommandIo, { profile, text, stored, path }
   const lacksSecret = notify && needsSecret(notify) !== 'no' && (await state.notifySecret.read(profile)) === undefined;
   return async (target: string, passphrase: string): Promise<string[]> => {
     await writeAtomic(target, await sealCluster({ name, profile: text, files: pack.files }, passphrase), 0o600);
-    const kitFolder = await noteKit(io, target);
+    const kitFolder = await rememberIfKit(io, target);
     await recordPack(state, profile, { kitFolder });
     const { checkPackedSecrets } = await import('../handoff/connect/secrets.ts');
     const warnings = [
@@ -122,8 +125,8 @@ export async function preparePack(io: CommandIo, { profile, text, stored, path }
   };
 }
 
-/** @returns its folder if the pack is part of a recovery kit */
-async function noteKit(io: Pick<PackIo, 'paths' | 'environment'>, pack: string): Promise<string | undefined> {
+/** If the pack is part of a recovery kit, remembers the kit's folder for later searches, and returns it. */
+async function rememberIfKit(io: Pick<PackIo, 'paths' | 'environment'>, pack: string): Promise<string | undefined> {
   if (findKitSnapshot(pack) === undefined) return undefined;
   const folder = dirname(resolve(pack));
   await rememberKitFolder(io, folder);
@@ -175,6 +178,7 @@ export async function openPacked(
   const saved = (await store.has(name)) ? await store.load(name) : undefined;
   const files = selectFiles(packed.files, name, path);
   if (saved && (await isNewerPack(state, files))) {
+    // This computer keeps its own SSH settings.
     const text = rewriteProfile(packed.profile, withOwnSsh(file, saved.file));
     return { name, profile: readProfile(text, path).profile, text, files, saved, isUpdate: true };
   }
@@ -199,7 +203,11 @@ const listAddresses = ({ hosts }: Profile): string => `${hosts.map(({ address })
 const isSameCluster = (one: Profile, other: Profile): boolean =>
   (one.etcd.token !== undefined && one.etcd.token === other.etcd.token) || listAddresses(one) === listAddresses(other);
 
-/** @returns the profile's path */
+/**
+ * Saves an opened pack's state and profile. A different saved profile is kept under a name with a timestamp.
+ * @param source the pack's path
+ * @returns the profile's path
+ */
 export async function savePacked(
   io: Pick<PackIo, 'paths' | 'environment'>,
   store: ProfileStore,
@@ -212,7 +220,7 @@ export async function savePacked(
   if (saved) await store.delete(name);
   if (!isUpdate)
     for (const [path, content] of Object.entries(files)) await writeAtomic(join(state.folder, path), content, 0o600);
-  await recordPack(state, profile, { isImported: true, kitFolder: await noteKit(io, source) });
+  await recordPack(state, profile, { isImported: true, kitFolder: await rememberIfKit(io, source) });
   // The profile is saved last, so that an interrupted import does not show up as a saved cluster.
   return store.saveText(text, source);
 }

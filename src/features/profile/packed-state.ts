@@ -1,6 +1,7 @@
 /**
- * Before an import, the user reviews what the profile would access (reach.ts). This file adds what a pack's state
- * brings with it: a host that is being removed, the CA that signs, and secrets that the pack's author also knows.
+ * Before an import, the user reviews what the profile would access (reach.ts). This file adds what the state in a pack
+ * (an encrypted export) brings with it: a host that is being removed, the CA that signs, and secrets that the pack's
+ * author also knows.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -14,14 +15,14 @@ import type { OpenedCluster } from './pack.ts';
 import { formatHost, listAuthority } from './reach.ts';
 
 /**
- * @returns the lines to show, and `isOther`: a CA rotation is in progress, so another CA signs than the profile names
+ * @returns the lines to show, and `isOther`: a CA rotation is in progress, and the CA that signs is not the profile's
  */
 export function describeState({ profile, text, files, saved }: OpenedCluster): { lines: string[]; isOther: boolean } {
-  const record = files['rotation.json']?.toString();
-  const rotation = record === undefined ? undefined : (JSON.parse(record) as Rotation);
+  const rotationJson = files['rotation.json']?.toString();
+  const rotation = rotationJson === undefined ? undefined : (JSON.parse(rotationJson) as Rotation);
   const { ca } = withSigningCa(profile, rotation);
   const isOther = !isDeepStrictEqual(ca, profile.ca);
-  const certificates = (['client', 'peer'] as const).flatMap((anchor) => {
+  const caLines = (['client', 'peer'] as const).flatMap((anchor) => {
     const stored = files[anchor === 'client' ? 'ca.pem' : 'peer-ca.pem']?.toString();
     const certificatePem = rotation ? getSigningCa(rotation, anchor)?.certificatePem : stored;
     if (certificatePem === undefined) return [];
@@ -30,17 +31,18 @@ export function describeState({ profile, text, files, saved }: OpenedCluster): {
   });
   const operations = JSON.parse(files['operations.json']?.toString() ?? '[]') as UnfinishedOperation[];
   const lines = [
+    // An unfinished member change will log in to the host that it `retires`, although the profile no longer lists it.
     ...operations.flatMap(({ decided: { retires } }) => (retires ? formatHost(retires) : [])),
     ...(isOther
       ? [t`A CA rotation is in progress. The old CA signs until all members trust the new one:`, ...listAuthority(ca)]
       : []),
-    ...new Set(certificates),
+    ...new Set(caLines),
     ...(Object.keys(files).some((path) => path.startsWith('copies/'))
       ? [
           t`The file includes the password and login for off-site copies. Whoever created it can also read future copies.`,
         ]
       : []),
-    // For a webhook this is the address, which the profile does not have.
+    // For a webhook, the secret is its URL, so the review of the profile does not show where alerts go.
     ...(NOTIFY_SECRET_FILE in files
       ? [t`The file includes the login or webhook URL for alerts. Whoever created it may receive them.`]
       : []),

@@ -1,6 +1,6 @@
 /**
  * A profile can name certificate files on this computer: an existing CA's certificate and chain, or Vault's CA. An
- * exported pack includes copies, so that the profile works on another computer.
+ * encrypted export (a "pack") includes copies, so that the profile works on another computer.
  *
  * Guard, for every export, recovery kit and import: a pack takes only certificates from these files, never a key, and
  * stores them under fixed names. An import writes them only into the state folder (see state/packed-files.ts).
@@ -37,7 +37,7 @@ interface PublicFile {
   path: string;
   /** Its name in a pack. */
   copy: string;
-  /** The state's own record of the same certificates. Packs of 1.5.0 and earlier have only that. */
+  /** The name of the state file with the same certificates, if any. Packs of 1.5.0 and earlier have only that file. */
   recorded?: string | undefined;
 }
 
@@ -50,12 +50,14 @@ function listPublicFiles({ ca: { existing, vault } }: Profile): PublicFile[] {
   for (const field of ['certFile', 'chainFile'] as const) {
     const path = existing[field];
     const name = field === 'certFile' ? 'ca.pem' : 'ca-chain.pem';
+    // If the cluster has an intermediate CA of its own, the state files hold that one instead.
     const recorded = existing.intermediate ? undefined : name;
     if (path) files.push({ section: 'existing', field, path, copy: `${FOLDER}${name}`, recorded });
   }
   return files;
 }
 
+/** Finds the file's content in a pack: its copy, or else a state file with the same certificates. */
 function findCopy(files: StateFiles, { copy, recorded, section }: PublicFile): Buffer | undefined {
   if (files[copy]) return files[copy];
   // For a profile that was recovered from its hosts, Vault's CA is stored in the state under this name.
@@ -113,6 +115,7 @@ export function withPublicCopies({ profile, files }: Pack, home: string | undefi
   const replaced: string[] = [];
   for (const file of listPublicFiles(profile)) {
     const content = findCopy(files, file);
+    // A PKCS#12 file counts as holding the key.
     if (!content?.length || isKeyFile(profile, file, isPkcs12(file.path))) continue;
     if (existsSync(expandHome(file.path, home))) continue;
     copies[getCopyName(file.path)] = content;

@@ -46,6 +46,8 @@ export async function pullProfile(
     inspectCluster({ profile: loaded.profile, state, jobs, signal: run.signal }, members),
   );
   const settings = readSettings(cluster, loaded.profile);
+  // `record`: the file on the hosts with the settings that the last run applied. `effectiveSettings`: what the cluster
+  // runs with now. An unseen change is one from another computer that the saved profile would undo.
   const { record, recordedSettings, effectiveSettings } = settings;
   if (record === undefined)
     return { outcome: 'nothing-to-do', summary: [t`The members have no record of their settings yet.`] };
@@ -73,6 +75,7 @@ export async function pullProfile(
     await performAction(action, run, async () => {
       await writeAtomic(backup, loaded.text, 0o600);
       await store.record(loaded, () => file);
+      // Marks the pulled changes as seen, so that they no longer block a plan.
       await saveLastApplied(state, {
         serial: record.serial,
         profile: copyFields(recordedSettings ?? effectiveSettings, effectiveSettings, changedPaths),
@@ -104,9 +107,10 @@ const withDefaultLists = ({ file, profile }: LoadedProfile): ProfileFile => ({
  * import.
  */
 function warnOfSource(record: FoundRecord, loaded: LoadedProfile, profile: Profile): Findings {
-  const before = listReach(loaded);
+  // `listReach` lists what a profile would contact, run and write to.
+  const earlierReach = listReach(loaded);
   const added = listReach({ ...loaded, profile })
-    .filter((line) => !before.includes(line))
+    .filter((line) => !earlierReach.includes(line))
     // The lines are rows of a table, and a sentence needs a colon in place of the label's padding.
     .map((line) => line.trim().replace(/ {2,}/, ': '));
   const why = t`This comes from the hosts. Pull it only if you know who changed it.`;

@@ -16,6 +16,7 @@ import type { LoadedProfile } from '../../profile/store.ts';
 export function listReach({ profile, path: source }: Pick<LoadedProfile, 'profile' | 'path'>): string[] {
   const { hosts, etcd, ca, consumers, certificates } = profile;
   const metrics = new Set([etcd.metricsUrl, ...hosts.flatMap(({ metricsUrl }) => metricsUrl ?? [])]);
+  // The default listener needs no review.
   metrics.delete(METRICS_URL);
   const names = unique([...hosts.flatMap(({ dnsNames }) => dnsNames), ...certificates.extraSans]);
   const folders = [...[etcd, ...hosts].flatMap(({ dataDir, walDir }) => [dataDir, walDir]), certificates.directory];
@@ -45,6 +46,7 @@ function listArchives({ archives }: Profile['etcd']): string[] {
   const sources = archives.map(({ url, path = '', sha256 }) => {
     const isOneOfMany =
       url !== undefined && archives.filter((each) => getFolder(each.url ?? '') === getFolder(url)).length > 1;
+    // An archive has a URL or a local path.
     const source = (isOneOfMany ? `${getFolder(url)}…` : (url ?? '')) + path;
     return t`  etcd from  ${source}${sha256 === undefined ? t`  (no SHA-256 given)` : ''}`;
   });
@@ -98,16 +100,17 @@ function formatSsh({ address, ssh }: { address: string; ssh: SshSettings }): str
   if (isThisComputer(address, ssh)) return t`this computer`;
   const user = ssh.user === undefined ? '' : `${ssh.user}@`;
   const port = ssh.port === undefined ? '' : t` port ${ssh.port}`;
-  const way = `${user}${ssh.host ?? address}${port}`;
+  const destination = `${user}${ssh.host ?? address}${port}`;
   const key = ssh.identityFile === undefined ? '' : t`, key ${ssh.identityFile}`;
-  return t`over ssh ${way}${ssh.jump === undefined ? '' : t` through ${ssh.jump}`}${key}`;
+  return t`over ssh ${destination}${ssh.jump === undefined ? '' : t` through ${ssh.jump}`}${key}`;
 }
 
+/** The lines about a client program: its hosts, and whether the wizard installs a private key there (`connected`). */
 function formatConsumer(consumer: Exclude<Profile['consumers'][number], string>): string[] {
   const { kind, connected, client = getOwnClient(kind), members = [], hosts } = consumer;
-  const places = [...members, ...hosts.map((host) => `${host.address}  ${formatSsh(host)}`)];
-  const key = connected ? t`  (gets the key of client ${client})` : '';
-  const lines = places.map((place) => `${place}${key}`);
+  const hostLines = [...members, ...hosts.map((host) => `${host.address}  ${formatSsh(host)}`)];
+  const keyNote = connected ? t`  (gets the key of client ${client})` : '';
+  const lines = hostLines.map((line) => `${line}${keyNote}`);
   if (consumer.controlPlaneEndpoint) lines.push(`controlPlaneEndpoint ${consumer.controlPlaneEndpoint}`);
   return lines.map((text) => `  ${kind.padEnd(10)} ${text}`);
 }

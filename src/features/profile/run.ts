@@ -63,6 +63,7 @@ export async function validateProfile(io: ProfileIo, reference: string): Promise
   const text = await store.text(reference);
   const checked = checkText(io, text, path);
   if (checked === undefined) return EXIT.badInput;
+  // Loading runs the further checks of a saved profile, and throws if one fails.
   if (checked.ok && stored) await store.load(reference);
   if (io.flags.json) {
     const problems = checked.ok
@@ -122,17 +123,18 @@ export async function importProfile(
   file: string,
   options: { name?: string; passphraseFile?: string } = {},
 ): Promise<number> {
-  const read = await (await import('./import.ts')).readImport(io, file, options.name);
+  // For a pack (an encrypted export with the CA), the result is a function that takes the passphrase.
+  const importOrUnlock = await (await import('./import.ts')).readImport(io, file, options.name);
   const { name, access, consent, advice, snapshot, save } =
-    typeof read === 'function'
-      ? await read(await (await import('./pack.ts')).askPassphrase(io, options.passphraseFile, false))
-      : read;
+    typeof importOrUnlock === 'function'
+      ? await importOrUnlock(await (await import('./pack.ts')).askPassphrase(io, options.passphraseFile, false))
+      : importOrUnlock;
   for (const line of access) io.err(line);
   if (consent !== undefined && !(await confirmAction(io, consent))) return reportDeclined(io);
   if (!(await confirmAction(io, t`Save it as ${name}?`))) return reportDeclined(io);
   const path = await save();
   // After a pack, the doctor is recommended instead of a plan: the pack may be years old, and a plan needs every host.
-  if (typeof read === 'function' && !io.flags.json && (await hasRun(io, name))) {
+  if (typeof importOrUnlock === 'function' && !io.flags.json && (await isClusterSetUp(io, name))) {
     io.out(t`Saved ${path}`);
     io.err(t`Check the cluster:`);
     io.err(`  etcd-wizard doctor ${name}`);
@@ -149,7 +151,7 @@ export async function importProfile(
   return EXIT.ok;
 }
 
-async function hasRun({ paths }: ProfileIo, name: string): Promise<boolean> {
+async function isClusterSetUp({ paths }: ProfileIo, name: string): Promise<boolean> {
   const { ClusterState } = await import('../../state/cluster.ts');
   return (await new ClusterState(paths.state, name).read()).bootstrappedAt !== undefined;
 }
@@ -183,10 +185,14 @@ export async function exportProfile(
     return EXIT.ok;
   }
   const target = resolve(file);
-  const present = await readIfExists(target);
-  if (present !== undefined && present !== text && !(await confirmAction(io, t`Replace ${cleanLine(target)}?`)))
+  const existingText = await readIfExists(target);
+  if (
+    existingText !== undefined &&
+    existingText !== text &&
+    !(await confirmAction(io, t`Replace ${cleanLine(target)}?`))
+  )
     return reportDeclined(io);
-  if (present !== text) await writeAtomic(target, text, 0o600);
+  if (existingText !== text) await writeAtomic(target, text, 0o600);
   io.out(io.flags.json ? formatJsonLine({ path: target }) : target);
   return EXIT.ok;
 }
@@ -212,8 +218,8 @@ async function formatAnswers(io: ProfileIo, { file }: LoadedProfile): Promise<st
     import('../../wizard/from-profile.ts'),
     import('../../wizard/answers-document.ts'),
   ]);
-  const { file: unlimited, omitted } = omitLimitedClients(file);
-  const { answers, dropped } = buildAnswers(unlimited);
+  const { file: withoutLimitedClients, omitted } = omitLimitedClients(file);
+  const { answers, dropped } = buildAnswers(withoutLimitedClients);
   if (omitted.length > 0)
     io.err(t`These clients are omitted because answers cannot hold their limits: ${omitted.join(', ')}`);
   if (dropped.length > 0) io.err(t`Omitted because no question covers them: ${dropped.map(cleanLine).join(', ')}`);

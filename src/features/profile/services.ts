@@ -12,7 +12,7 @@ import { readIfExists } from '../../state/files.ts';
 import { findKitSnapshot, listKitFolders } from '../../state/kits.ts';
 import { expandHome } from '../../state/paths.ts';
 
-/** Where a copied file usually ends up. */
+/** Where to look for packs (encrypted exports of a cluster): the folders in which a copied file usually ends up. */
 const FOLDERS = ['.', '~', '~/Downloads'];
 
 /** Prefers the date in a recovery kit's name, because copying a file changes its modification time. */
@@ -26,16 +26,19 @@ export function createTransferServices(io: CommandIo): Pick<AppServices, 'findPa
   const openStore = async () => new (await import('../../profile/store.ts')).ProfileStore(io.paths.config);
   return {
     async findPacks() {
-      const found = new Map<string, string>();
+      // By absolute path, so that a file is listed once.
+      const shownPaths = new Map<string, string>();
       for (const folder of [...(await listKitFolders(io)), ...FOLDERS])
         for (const name of await readdir(expand(folder)).catch(() => []))
-          if (/^[^.].*\.etcd-wizard$/.test(name)) found.set(resolve(join(expand(folder), name)), `${folder}/${name}`);
+          if (/^[^.].*\.etcd-wizard$/.test(name))
+            shownPaths.set(resolve(join(expand(folder), name)), `${folder}/${name}`);
       const packs = await Promise.all(
-        [...found].map(async ([path, value]) => ({ path, value, at: await readDate(path) })),
+        [...shownPaths].map(async ([path, value]) => ({ path, value, at: await readDate(path) })),
       );
       return packs
         .toSorted((a, b) => b.at - a.at)
         .map(({ path, value, at }) => {
+          // A recovery kit is a pack with a snapshot beside it.
           const kit = parseSnapshotName(basename(findKitSnapshot(path) ?? ''));
           const what = kit ? t`recovery kit of ${kit.cluster}, in ${dirname(value)}` : value;
           return { value, text: `${formatMoment(at)}  ${what}` };
@@ -43,6 +46,7 @@ export function createTransferServices(io: CommandIo): Pick<AppServices, 'findPa
     },
     async readImport(file) {
       const read = await (await import('./import.ts')).readImport(io, expand(file));
+      // A function stands for a pack, whose name is checked once it is decrypted.
       if (typeof read === 'function' || !(await (await openStore()).has(read.name))) return read;
       throw new WizardError('bad-input', t`A saved profile named ${read.name} already exists.`, {
         next: [
