@@ -16,6 +16,7 @@ export const replay: Feature = {
       key: APPLY_KEY,
       title: t`Apply settings`,
       detail: t`replay the profile; shows the plan first`,
+      // Recommended commands that the app can run at a key press.
       steps: {
         'handoff dns': (args) =>
           args.join(' ') === '--install-hosts'
@@ -27,6 +28,7 @@ export const replay: Feature = {
             : undefined,
       },
       plain(tools, name) {
+        // The submenu is empty unless lost hosts block the replay. It then offers recoveries.
         let listEntries = (): PlainMenuEntry[] => [];
         const run = async () => {
           listEntries = await (await import('../members/recovery-menu.ts')).replayOrRecover(tools, name);

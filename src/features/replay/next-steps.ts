@@ -6,7 +6,7 @@ import { quote } from '../../base/quote.ts';
 import { listConsumerKinds } from '../../profile/consumers.ts';
 import type { Profile } from '../../profile/schema.ts';
 
-const CONSUMERS: Partial<Record<string, string>> = {
+const DESCRIPTION_BY_PROGRAM: Partial<Record<string, string>> = {
   kubeadm: t`connect Kubernetes`,
   k3s: t`connect K3s`,
   prometheus: t`connect Prometheus`,
@@ -19,11 +19,12 @@ const CONSUMERS: Partial<Record<string, string>> = {
 export function listNextSteps(profile: Profile, name: string): string[] {
   const profileArg = quote(name);
   const kinds = new Set(listConsumerKinds(profile));
+  // Stacked members run on Kubernetes' control plane hosts.
   if (profile.topology === 'stacked') kinds.add('kubeadm');
   const steps: (readonly [command: string, why: string])[] = [
     [`shell ${profileArg}`, t`shell with etcdctl`],
     ...[...kinds].flatMap((kind) => {
-      const why = CONSUMERS[kind];
+      const why = DESCRIPTION_BY_PROGRAM[kind];
       return why === undefined ? [] : [[`handoff ${kind} ${profileArg}`, why] as const];
     }),
     profile.snapshots
@@ -31,6 +32,6 @@ export function listNextSteps(profile: Profile, name: string): string[] {
       : [`snapshot schedule ${profileArg}`, t`daily backups`],
     [`snapshot save ${profileArg} --with-state`, t`save a recovery kit`],
   ];
-  // Not aligned, so that they fit into 80 columns.
+  // The comments are not aligned, so that the lines fit into 80 columns.
   return ['', ...steps.map(([command, why]) => `  ${nameProgram(`etcd-wizard ${command}`)}  # ${why}`)];
 }

@@ -21,13 +21,14 @@ export async function replayWithPrompts(
   name: string,
   access: Parameters<typeof replayOperation.perform>[2] = {},
 ): Promise<RunEnd> {
+  // The first attempt has no change. Later ones add the archive to the profile.
   for (let change: SettingsOptions | undefined; ; ) {
     try {
       return await (change
         ? settingsOperation.perform(io, name, { ...access, ...change })
         : replayOperation.perform(io, name, access));
     } catch (error) {
-      // Scripts that pipe their answers are asked nothing more.
+      // Scripts that pipe their answers are asked nothing more. `shortcuts.archive` marks errors that an archive would solve.
       if (!io.interactive || !(error instanceof WizardError) || error.shortcuts.archive === undefined) throw error;
       prompter.print('', ...formatError(new WizardError(error.code, error.headline), prompter.cells));
       change = await askForArchive(io, prompter);
@@ -45,6 +46,7 @@ async function askForArchive(io: CommandIo, prompter: Prompter): Promise<Setting
   if (warning !== undefined) prompter.printText(`▲ ${warning}`);
   for (;;) {
     const text = (await prompter.text(`${label} [${version}]: `)) || version;
+    // "<" goes back, as in all plain-text prompts.
     if (text === '<') return undefined;
     const problem = validateArchives(text);
     if (problem === undefined) return { apply: (file) => withArchives(file, text) };

@@ -38,19 +38,19 @@ export interface Fix {
   isOfDoctor?: true;
 }
 
-/** @returns undefined for a replay */
+/** @returns undefined if no fix is requested, so that an ordinary replay runs */
 export function createFix(
   profileName: string,
   { renew, remediation, writesNames, isOfDoctor }: Fix,
 ): Operation | undefined {
   if (renew === 'due' && isOfDoctor)
-    return { ...createRenewal(profileName, renew), afterSigning: formatFix(profileName) };
+    return { ...createRenewal(profileName, renew), afterSigning: formatFixCommand(profileName) };
   if (renew) return createRenewal(profileName, renew);
   if (remediation) return createRepair(profileName, remediation);
   return writesNames && { owns: ALL_FIELDS, allowed: {}, plan: WRITE_NAMES };
 }
 
-const formatFix = (profileName: string): string => formatOwnCommand(['doctor', profileName], { '--fix': true });
+const formatFixCommand = (profileName: string): string => formatOwnCommand(['doctor', profileName], { '--fix': true });
 
 const createRepair = (profileName: string, remediation: Remediation): Operation => ({
   allowed: {
@@ -58,9 +58,9 @@ const createRepair = (profileName: string, remediation: Remediation): Operation 
     ...(remediation.peerTls && { peerUrls: 'https' }),
   },
   plan: planRepair(remediation),
-  afterSigning: formatFix(profileName),
+  afterSigning: formatFixCommand(profileName),
   // An interrupted repair resumes through the doctor, because a replay refuses peers without TLS.
-  ...(remediation.peerTls && { resume: formatFix(profileName) }),
+  ...(remediation.peerTls && { resume: formatFixCommand(profileName) }),
 });
 
 const planRepair = (remediation: Remediation): OperationPlan => ({
@@ -74,6 +74,10 @@ const planRepair = (remediation: Remediation): OperationPlan => ({
  */
 const OBSTACLES: ReadonlySet<string> = new Set(['clock-skew', ...NAME_FINDINGS]);
 
+/**
+ * Plans only the clock and name fixes. The plan is marked `unfinished`, so the rest is planned after they have run.
+ * @returns undefined if there are none, or if another finding blocks the plan anyway
+ */
 function planObstaclesFirst(cluster: ClusterView, remediation: Remediation, findings: readonly PreflightFinding[]) {
   const otherFindings = findings.filter(({ id }) => !OBSTACLES.has(id));
   if (otherFindings.some(({ severity }) => severity === 'stop')) return undefined;
@@ -98,6 +102,7 @@ function planObstaclesFirst(cluster: ClusterView, remediation: Remediation, find
 
 function planClockFixes(cluster: ClusterView, { clocks }: Remediation, view: HostView): Action[] {
   const { name, facts } = view;
+  // `service` and `unit` name the host's time service, if it has one.
   const { service, unit, synchronised } = facts.clock;
   if (!clocks.includes(name)) return [];
   const errorMs = getClockError(facts.clock, findTrueClock(cluster.hosts.map((each) => each.facts.clock)));
@@ -118,7 +123,10 @@ function planClockFixes(cluster: ClusterView, { clocks }: Remediation, view: Hos
   });
 }
 
-/** Opens folders that the member's user cannot enter, except those that directly contain files of this cluster. */
+/**
+ * Opens folders that the member's user cannot enter, if they lie above this cluster's files. The cluster's own folders,
+ * home folders and "/" are left alone.
+ */
 function planFolderFixes(remediation: Remediation, { name, layout }: HostView): Action[] {
   const ownFolders = new Set(layout.folders.map(({ path }) => path));
   const usedPaths = [...ownFolders, layout.confFile, layout.certificateRoot];
@@ -146,12 +154,12 @@ function planFolderFixes(remediation: Remediation, { name, layout }: HostView): 
  * Writes the members' names to /etc/hosts, which overrides DNS and which etcd reads without a restart. Once one host
  * needs that, the names are also written on hosts that would lose one at their next boot.
  */
-function planNameFixes(cluster: ClusterView, { names = [] }: Remediation, view: HostView): Action[] {
+function planNameFixes(cluster: ClusterView, { names: hostsWithBadNames = [] }: Remediation, view: HostView): Action[] {
   const isNeeded = cluster.hosts.some((target) =>
     target.host.dnsNames.some(
       (name) =>
-        (names.includes(view.name) && !leadsTo(target, view.facts.resolves[name])) ||
-        (names.length > 0 && isLostAtBoot(view, target, name)),
+        (hostsWithBadNames.includes(view.name) && !leadsTo(target, view.facts.resolves[name])) ||
+        (hostsWithBadNames.length > 0 && isLostAtBoot(view, target, name)),
     ),
   );
   return isNeeded ? planNames(cluster, view) : [];
@@ -166,27 +174,28 @@ function findOverridingDropIns(cluster: ClusterView, { effective }: Remediation,
   const effectiveSettings = effective[name];
   const dropIns = view.runtime.listOverrides(view);
   if (effectiveSettings === undefined || dropIns.length === 0) return [];
-  const { variables } = renderMemberFiles(cluster, view);
-  const values = new Map(
+  const { variables: wanted } = renderMemberFiles(cluster, view);
+  const actual = new Map(
     effectiveSettings.map(({ flag, value, from }) => [toVariableName(flag), { value, from, flag }]),
   );
   const isOverridden = (variable: string, found: { value: unknown; flag: string } | undefined): boolean => {
+    // etcd ignores the ETCD_INITIAL_ settings once a member has data.
     if (!variable.startsWith('ETCD_') || variable.startsWith('ETCD_INITIAL_')) return false;
-    if (found?.value === variables[variable]) return false;
-    if (variables[variable] !== undefined) return true;
+    if (found?.value === wanted[variable]) return false;
+    if (wanted[variable] !== undefined) return true;
     // An extra setting is left alone if a profile could also set it, such as a log level.
     return found !== undefined && checkExtraArgs({ [found.flag]: '' }).length > 0;
   };
-  const ownSettings = Object.keys(variables).map((each) => [each, values.get(each)] as const);
-  const overridden = [...values, ...ownSettings].filter(([variable, found]) => isOverridden(variable, found));
+  const ownSettings = Object.keys(wanted).map((each) => [each, actual.get(each)] as const);
+  const overridden = [...actual, ...ownSettings].filter(([variable, found]) => isOverridden(variable, found));
   if (overridden.length === 0) return [];
   // `from` is the file that sets the value, with an optional line number.
-  const places = overridden.map(([, found]) => found?.from.replace(/:\d+$/, '') ?? '');
-  const named = dropIns.filter((path) => places.includes(path));
-  // The value is from a file that a drop-in loads, or missing because a drop-in removed our file: any of them may be
-  // the cause.
-  const hasUnknownSource = places.some((path) => path !== layout.confFile && !dropIns.includes(path));
-  return hasUnknownSource ? dropIns : named;
+  const sourceFiles = overridden.map(([, found]) => found?.from.replace(/:\d+$/, '') ?? '');
+  const sourceDropIns = dropIns.filter((path) => sourceFiles.includes(path));
+  // The value is from a file that a drop-in loads, or missing because a drop-in removed our file: any drop-in may
+  // then be the cause.
+  const hasUnknownSource = sourceFiles.some((path) => path !== layout.confFile && !dropIns.includes(path));
+  return hasUnknownSource ? dropIns : sourceDropIns;
 }
 
 /** Drop-ins that the doctor reported and that still exist. */

@@ -19,8 +19,10 @@ import { ClusterState } from '../../state/cluster.ts';
 import { createFix, type Fix } from './repair.ts';
 
 export interface ReplayOptions extends AccessOptions, Fix {
+  /** Hosts on which another etcd is stopped, and its data moved aside. */
   takeOver?: string[];
   encryptCa?: boolean;
+  /** `--undo-newer`: applies the profile even if that undoes another computer's changes. */
   undoNewer?: boolean;
   /** From the wizard: why it could not download a newer etcd. */
   downloadProblem?: string;
@@ -48,13 +50,15 @@ export async function buildRequest(
   };
   return {
     ...request,
+    // `converge` plans and applies a request. This wrapper adds what happens before and after it.
     async around(converge, run) {
       const newCaPassphrase = encryptCa ? await readNewPassphrase(io, profile.name, run) : undefined;
       const replay = async (context: RunContext): Promise<RunEnd> => {
         const { bootstrappedAt } = await new ClusterState(io.paths.state, profile.name).read();
         const { outcome, summary, skipped } = await converge({ ...request, newCaPassphrase, downloadProblem }, context);
         // The next steps are shown after the first run only.
-        if (outcome !== 'healthy' || bootstrappedAt !== undefined) return { outcome, summary, skipped };
+        const isFirstRun = bootstrappedAt === undefined;
+        if (outcome !== 'healthy' || !isFirstRun) return { outcome, summary, skipped };
         const { listNextSteps } = await import('./next-steps.ts');
         return { outcome, summary: [...summary, ...listNextSteps(profile, reference)] };
       };
@@ -73,6 +77,7 @@ export async function buildRequest(
         if (!caReplacement) throw thrown;
         run.emit({ type: 'note', text: t`${error.message} A new CA fixes that:` });
         const { rotate } = await import('../certs/rotate-ca/run.ts');
+        // `goesOn`: after each phase of the rotation, the plan of the next one is shown.
         return rotate(io, reference, { ...options, ...caReplacement, goesOn: hasUser }, converge, run);
       });
     },

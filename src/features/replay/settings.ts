@@ -16,6 +16,7 @@ export interface SettingsOptions {
   apply(file: ProfileFile): ProfileFile;
   /** The fields that this run applies. Absent: the whole profile, as on the settings screen. */
   fields?: readonly string[];
+  /** Also adds the members' names to their /etc/hosts. */
   writesNames?: true;
 }
 
@@ -39,6 +40,7 @@ export async function buildRequest(
       owns: fields ? ownFields(...fields) : ALL_FIELDS,
       allowed: {},
       ...(writesNames && { plan: WRITE_NAMES }),
+      // A new cluster keeps the default headline.
       headline: ({ state }) => (state === 'new' ? undefined : describeChange(loaded.profile, parsed.profile)),
     },
   };

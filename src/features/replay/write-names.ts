@@ -11,7 +11,7 @@ import type { ClusterView, HostView } from '../../plan/view.ts';
 import { listHostsLines } from '../handoff/render/dns.ts';
 import { editHostsFiles } from '../handoff/render/hosts-file.ts';
 
-/** Findings that the written names remove. */
+/** The IDs of the preflight findings that entries in /etc/hosts resolve. */
 export const NAME_FINDINGS = ['name-unresolved', 'name-elsewhere', 'name-loopback', 'name-lost-at-boot', 'mdns-name'];
 
 export function planNames({ input, profileArg }: ClusterView, view: HostView): Action[] {
@@ -36,16 +36,20 @@ export function noteNamesFirst(actions: readonly Action[]): PreflightFinding {
   });
 }
 
+/**
+ * `unblock` writes the names in a preliminary plan (`unfinished`), after which the rest is planned. `prepareHost`
+ * writes them as part of an ordinary plan.
+ */
 export const WRITE_NAMES: OperationPlan = {
   unblock(cluster, findings) {
     const otherFindings = findings.filter(({ id }) => !NAME_FINDINGS.includes(id));
     if (otherFindings.some(({ severity }) => severity === 'stop')) return { findings: otherFindings, actions: [] };
-    const names = cluster.hosts.flatMap((view) => planNames(cluster, view));
-    if (names.length === 0) return undefined;
+    const nameActions = cluster.hosts.flatMap((view) => planNames(cluster, view));
+    if (nameActions.length === 0) return undefined;
     // A run has only one preliminary plan, so it also installs packages whose version is not known yet.
     const hostsWithUnknownVersion = cluster.hosts.filter((view) => view.needsPackage && view.version === undefined);
-    const actions = [...names, ...hostsWithUnknownVersion.flatMap(planInstallation)];
-    return { findings: [...otherFindings, noteNamesFirst(names)], actions, unfinished: true };
+    const actions = [...nameActions, ...hostsWithUnknownVersion.flatMap(planInstallation)];
+    return { findings: [...otherFindings, noteNamesFirst(nameActions)], actions, unfinished: true };
   },
   prepareHost: (cluster, view) => ({ actions: planNames(cluster, view), restart: [] }),
 };
