@@ -5,14 +5,14 @@ import type { Rescue, RescueOptions } from './context.ts';
 /**
  * The `rescue` command that an error recommends, with the flags that the user gave.
  * @param gone the hosts to name with `--without`
- * @param more flags to add
+ * @param extraFlags flags to add
  */
 export function formatCommand(
   { reference, options }: Rescue,
   gone: readonly string[],
-  more: RescueOptions = {},
+  extraFlags: RescueOptions = {},
 ): string {
-  const { over, otherCluster, newCa, takeOver } = { ...options, ...more };
+  const { over, otherCluster, newCa, takeOver } = { ...options, ...extraFlags };
   const flags = { '--other-cluster': otherCluster, '--new-ca': newCa, '--take-over': takeOver };
   return formatRetry(formatRescueCommand(reference, gone, over), flags);
 }

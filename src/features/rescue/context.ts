@@ -12,8 +12,11 @@ export interface RescueOptions extends AccessOptions {
   without?: string[];
   /** The cluster's name. It confirms a rescue although most members may still have their data. */
   over?: string;
+  /** Uses a survivor's data although it seems to be another cluster's. */
   otherCluster?: boolean;
+  /** Creates a self-signed CA, because the old one is gone. */
   newCa?: boolean;
+  /** Hosts on which another etcd is stopped, and its data moved aside. */
   takeOver?: string[];
   dryRun?: boolean;
   /** Whether the user reads the plan before it runs. Default: in a terminal without --yes, and in a dry run. */
@@ -24,7 +27,10 @@ export interface Rescue {
   io: CommandIo;
   /** The profile with the settings that were last applied, which the surviving members still have. */
   loaded: LoadedProfile;
-  /** The profile with its edits. The rescue restores the data into this profile's data directories. */
+  /**
+   * The profile including edits that are not applied yet. The rescue restores the data into this profile's data
+   * directories.
+   */
   wanted: Profile;
   /** The profile's name or path, as the user typed it. */
   reference: string;

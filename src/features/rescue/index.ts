@@ -27,6 +27,7 @@ export const rescue: Feature = {
         ),
   },
   operations: {
+    // In the app, the user always reads and confirms the plan (`asks`).
     rescue: { start: (io, name, _operation, run) => rescueOperation.start(io, name, { asks: true }, run) },
   },
 };

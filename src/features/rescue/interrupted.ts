@@ -17,7 +17,7 @@ import type { Rescue } from './context.ts';
 export interface Interrupted extends RescueRecord {
   /** Epoch milliseconds. */
   begunAt: number;
-  /** Release 1.4.0 prepared this data without a restore, so it must not be used as it is. */
+  /** Release 1.4.0 put data on the hosts without a proper restore, so the rescue has to begin again. */
   startsOver?: boolean;
 }
 
@@ -39,12 +39,13 @@ export async function findInterrupted(rescue: Rescue): Promise<Interrupted | und
 }
 
 /**
- * Deletes the record of an unfinished rescue, which keeps other commands from repairing the cluster. The record stays if the
+ * Deletes the record of an unfinished rescue, because it blocks other repairs of the cluster. The record stays if the
  * members already run with the rescued data, because a replay finishes that rescue.
  */
 export async function dropRecord({ state, options }: Rescue): Promise<void> {
   const { restore, resolved } = await state.read();
   if (restore === undefined || !isRescue(restore) || options.dryRun) return;
+  // The data swap is over, and the cluster has the rescue's token.
   const isDataInUse = !restore.exchanges && restore.token === resolved?.token;
   if (!isDataInUse) await state.saveRestore(undefined);
 }
@@ -65,6 +66,7 @@ async function migrateRecord(
   const [latest] = snapshots.toSorted((a, b) => b.at.getTime() - a.at.getTime());
   if (latest === undefined) return undefined;
   const gone = profile.hosts.flatMap(({ name }) => (`${command} `.includes(` --without ${name} `) ? name : []));
+  // The snapshot's name begins with CLUSTER-HOST.
   const survivor = latest.cluster.slice(profile.name.length + 1);
   const file = join(folder, latest.name);
   const logProblem = await readIfExists(`${file}.without-log`);

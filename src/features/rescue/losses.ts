@@ -6,16 +6,17 @@ import { t } from '../../base/language.ts';
 import { type Findings, warn } from '../../plan/finding.ts';
 import type { Salvage } from './salvage.ts';
 
-export function describeLosses({ record, answering, findings }: Salvage): Findings {
+/** `survivor` is the member whose data was read. Warnings with `isLoss` are shown beside the confirmation. */
+export function describeLosses({ record, answering: possiblyRunning, findings }: Salvage): Findings {
   const { gone, survivor, file, survivorRevision, logProblem } = record;
   const unreadReasons = [
     ...(record.unread ?? []),
-    ...(answering.length > 0 ? [t`etcd may be running on ${formatList(answering)}.`] : []),
+    ...(possiblyRunning.length > 0 ? [t`etcd may be running on ${formatList(possiblyRunning)}.`] : []),
   ];
   return [
     gone.length > 0 &&
       warn('hosts-left-out', [], {
-        // The advice is part of the loss, because a small window leaves out the reasons.
+        // The advice is in `what`, because a small window does not show `why`.
         what: [
           t`${formatList(gone)} will be removed from the cluster and the profile.`,
           t`If these hosts are only off, decline and turn them on: no data is lost that way.`,

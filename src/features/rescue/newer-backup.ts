@@ -31,19 +31,19 @@ export interface BackupSearch {
 /** @throws WizardError `interrupted` */
 export async function findNewerBackup(
   rescue: Rescue,
-  opened: ReadonlyMap<string, Transport>,
+  transports: ReadonlyMap<string, Transport>,
   survivorData: Content,
 ): Promise<BackupSearch> {
   const { loaded, options, state, run } = rescue;
   const { profile } = loaded;
   const io = { ...rescue.io, signal: run.signal };
   const request = { profile, options, questions: run.interaction };
-  const { backups, hosts, copies } = await findBackups(io, { ...request, opened }, COPIES_MS);
+  const { backups, hosts, copies } = await findBackups(io, { ...request, opened: transports }, COPIES_MS);
   const token = getToken(profile, await state.read());
   const download = (name: string) =>
     fetchBackup(io, name, {
       ...request,
-      profile: { ...profile, hosts: profile.hosts.filter((host) => opened.has(host.name)) },
+      profile: { ...profile, hosts: profile.hosts.filter((host) => transports.has(host.name)) },
       reference: rescue.reference,
       report: (text) => run.emit({ type: 'note', text, transient: true }),
     });
@@ -74,7 +74,8 @@ export async function findNewerBackup(
       rejectedBackups.push({ backup, why: formatError(error) });
     }
   }
-  const errors = [...hosts, copies].flatMap((place) => place?.error ?? []);
+  // Hosts and off-site copies whose backups could not be listed.
+  const errors = [...hosts, copies].flatMap((location) => location?.error ?? []);
   const rejectedNewer = rejectedBackups.find(({ backup }) => backup.revision > best.revision);
   return {
     file: best.file,

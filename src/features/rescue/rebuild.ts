@@ -32,6 +32,7 @@ export interface Rebuild {
   begin?: Operation['begin'];
 }
 
+/** @param converge plans and applies a request; used here only for a dry run */
 export async function buildRebuild(rescue: Rescue, rebuild: Rebuild, converge: Converge): Promise<RestoreRun> {
   const { loaded, reference, options, run } = rescue;
   const { gone } = rebuild.salvage.record;
@@ -47,13 +48,13 @@ export async function buildRebuild(rescue: Rescue, rebuild: Rebuild, converge: C
   };
   const restore = createRestore(await prepareRequest(rescue, rebuild));
   const losses = describeLosses(rebuild.salvage);
-  // The survey has already tried the other missing hosts.
+  // Reads the data of hosts that were excluded, to show what is lost. survey.ts has already tried the other missing hosts.
   const leftOut = await readLeftOut(rescue, [...(options.without ?? []), ...(rebuild.interrupted?.gone ?? [])]);
   const operation: Operation = {
     ...restore,
     plan: { ...restore.plan, leftOut, check: (cluster) => [losses, restore.plan?.check?.(cluster)] },
-    async open(opened) {
-      await restore.open?.(opened);
+    async open(state) {
+      await restore.open?.(state);
       return operation;
     },
     async begin(context, transports) {
@@ -71,6 +72,7 @@ export async function buildRebuild(rescue: Rescue, rebuild: Rebuild, converge: C
   };
   const requestWithChosenCa = await withChosenCa(request, rescue);
   if (requestWithChosenCa) return requestWithChosenCa;
+  // `keepsParent`: an intermediate CA is replaced by another one from the same parent.
   return (await needsNewCa(request, converge, run)) ? withNewCa(request, rescue, { keepsParent: true }) : request;
 }
 

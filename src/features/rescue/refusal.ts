@@ -19,6 +19,7 @@ import type { Rescue } from './context.ts';
 /** The inherited `members` are those that have the quorum, or could form it. */
 interface Situation extends RescueDecision {
   transports: ReadonlyMap<string, Transport>;
+  /** Hosts that cannot be reached over SSH, or were left out with `--without`. Their etcd may still be running. */
   gone: string[];
   /** Reachable hosts whose member still has its data. */
   intact: string[];
@@ -57,7 +58,8 @@ function listRepairSteps(rescue: Rescue, situation: Situation): string[] {
   // The wizard's own repairs work only if this computer can reach the quorum. Otherwise the user starts the members by hand.
   const unreachableMembers = members.filter((host) => outOfReach.includes(host));
   const stoppedMembers = verdict === 'has-quorum' ? intact.filter((host) => !members.includes(host)) : intact;
-  if (unreachableMembers.length > 0 && changed.length === 0 && stoppedMembers.length > 0)
+  const isDataUntouched = changed.length === 0;
+  if (unreachableMembers.length > 0 && isDataUntouched && stoppedMembers.length > 0)
     return [
       t`Only the other hosts can reach ${formatList(unreachableMembers)}. Start etcd on ${formatList(stoppedMembers)}, so that it rejoins:`,
       ...formatOnHosts(rescue, situation, stoppedMembers, listStartCommands),
@@ -66,7 +68,7 @@ function listRepairSteps(rescue: Rescue, situation: Situation): string[] {
     unreachableMembers.length > 0
       ? [t`First connect this computer to a network that reaches ${formatList(unreachableMembers)}.`]
       : [];
-  if (changed.length === 0) return [...networkAdvice, t`Repair the members:`, `etcd-wizard doctor ${profileArg} --fix`];
+  if (isDataUntouched) return [...networkAdvice, t`Repair the members:`, `etcd-wizard doctor ${profileArg} --fix`];
   return [
     ...networkAdvice,
     t`The interrupted rescue has already set aside the data on ${formatList(changed)}. Stop etcd there, and let it join again:`,
@@ -79,6 +81,7 @@ function listRepairSteps(rescue: Rescue, situation: Situation): string[] {
 /** Also enables the service, which an interrupted rescue may have disabled. */
 function listStartCommands(runtime: Runtime, layout: Layout): string[] {
   const start = runtime.listStartCommands(layout, false);
+  // A static pod (`hasAgent`) has no service of its own.
   if (runtime.hasAgent || layout.serviceName === undefined) return start;
   return [runtime.init.enable(layout.serviceName), ...start];
 }

@@ -62,7 +62,11 @@ export async function planRescue(given: CommandIo, reference: string, options: R
   }
 }
 
-/** @throws WizardError `usage` */
+/**
+ * Checks the names in the flags.
+ * @returns the cluster's state on this computer
+ * @throws WizardError `usage`
+ */
 async function checkOptions(io: CommandIo, { profile }: LoadedProfile, options: RescueOptions): Promise<ClusterState> {
   const { name, hosts } = profile;
   const { over, without = [], takeOver = [] } = options;
@@ -82,6 +86,7 @@ async function checkOptions(io: CommandIo, { profile }: LoadedProfile, options: 
 /** The profile with the ports and folders that were last applied. The survivors still use those, whatever was edited since. */
 async function withPresentLayout(loaded: LoadedProfile, state: ClusterState): Promise<LoadedProfile> {
   if (!loaded.stored) return loaded;
+  // Edits of addresses are kept, because the hosts may be reachable only there.
   const { applied } = await readUnappliedEdits(loaded.profile, state, isAddress);
   return { ...loaded, profile: { ...applied, ca: loaded.profile.ca } };
 }
@@ -101,9 +106,10 @@ async function rescueCluster(rescue: Rescue, converge: Converge): Promise<RunEnd
   };
   const request = await buildRebuild(rescue, { salvage, interrupted, begin }, converge);
   const { outcome, summary, plan } = await convergeWithOffer(request, rescue, converge).catch((thrown: unknown) => {
-    // A refusal is passed on unchanged, because the engine adds the advice to run the rescue again.
+    // A refusal is passed on unchanged, because the engine's version of it advises running the rescue again.
     throw refusal ?? thrown;
   });
+  // `survivorRevision` is set only if a newer backup was used instead of the survivor's data.
   const heading =
     survivorRevision === undefined ? t`The data from ${survivor} is saved in:` : t`The newest data is in:`;
   const snapshotLines = [heading, `  ${file}`];

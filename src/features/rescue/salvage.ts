@@ -32,6 +32,7 @@ import { pickOpen, type Survey, surveyHosts } from './survey.ts';
 type Transports = ReadonlyMap<string, Transport>;
 
 export interface Salvage {
+  /** The chosen snapshot and where it came from. It is saved, so that an interrupted rescue can continue. */
   record: RescueRecord;
   /** Hosts that are left out, although their etcd may be running. */
   answering: string[];
@@ -52,12 +53,12 @@ export async function salvageData(rescue: Rescue, interrupted: Interrupted | und
   };
   const without = [...(options.without ?? []), ...(interrupted?.gone ?? [])];
   const hosts = withLastSeen(loaded.profile.hosts, await state.read()).filter(({ name }) => !without.includes(name));
-  return withTransports(hosts, connect, async (opened) => {
-    const survey = await surveyHosts(rescue, opened, interrupted);
-    const transports = pickOpen(opened);
+  return withTransports(hosts, connect, async (transportsOrErrors) => {
+    const survey = await surveyHosts(rescue, transportsOrErrors, interrupted);
+    const transports = pickOpen(transportsOrErrors);
     if (interrupted === undefined) return readSurvivors(rescue, survey, { transports, sources: transports });
     // An interrupted rescue has saved a snapshot already. The survivors are read again if their data is still in place, because
-    // it may have become newer since. So is data that release 1.4.0 has put in place (`startsOver`).
+    // it may have become newer since. They are also read again if release 1.4.0 has replaced their data (`startsOver`).
     const { survivors, startsOver } = interrupted;
     const isUntouched = survivors.every((name) => !survey.changed.includes(name));
     const allHaveData = survivors.every((name) => survey.withData.includes(name));
@@ -115,7 +116,7 @@ async function readSurvivors(
     if (!options.dryRun) await recordSnapshot(snapshotRun, { ...saved, file });
     return { record: { ...record, file, logProblem }, answering, findings, isNewFile: true };
   } finally {
-    // Left here, a copy that is not used would be listed as the cluster's latest backup.
+    // An unused snapshot is deleted, or it would be listed as the latest backup. A used one has been renamed by now.
     await rm(saved.file, { force: true });
   }
 }

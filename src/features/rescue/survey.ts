@@ -43,27 +43,28 @@ export interface Survey {
 }
 
 /**
- * @param opened every host that is not left out by a flag or an earlier run
+ * @param transportsOrErrors for every host that is not left out by a flag or an earlier run
  * @throws WizardError if a rescue is the wrong repair, or if it would leave out a host without the user's consent
  */
 export async function surveyHosts(
   rescue: Rescue,
-  opened: ReadonlyMap<string, Transport | WizardError>,
+  transportsOrErrors: ReadonlyMap<string, Transport | WizardError>,
   interrupted: Interrupted | undefined,
 ): Promise<Survey> {
   const { io, loaded, reference, options } = rescue;
-  const { asks = canAsk(io) || options.dryRun } = options;
+  const { asks: userReviewsPlan = canAsk(io) || options.dryRun } = options;
   const errors = new Map(
-    [...opened].filter((entry): entry is [string, WizardError] => entry[1] instanceof WizardError),
+    [...transportsOrErrors].filter((entry): entry is [string, WizardError] => entry[1] instanceof WizardError),
   );
-  const unreachableHosts = toUnreachableHosts(errors).flatMap(({ host, what, isWithheld }) => {
+  // Without a review of the plan, a missing host is left out only if `--without` names it.
+  const unreachableHosts = toUnreachableHosts(errors).flatMap(({ host, what: loginProblem, isWithheld }) => {
     // The wizard does not log in to a withheld host, such as a stolen one. That case is reported below.
     if (isWithheld) return [];
     // A host that refuses the login is not gone, and may have the newest data.
-    if (what !== undefined) throw errors.get(host);
+    if (loginProblem !== undefined) throw errors.get(host);
     return host;
   });
-  const transports = pickOpen(opened);
+  const transports = pickOpen(transportsOrErrors);
   const { name } = loaded.profile;
   if (transports.size === 0)
     throw new WizardError('connect', t`No host of ${name} can be reached.`, {
@@ -71,7 +72,7 @@ export async function surveyHosts(
     });
   const survey = await assertRescueNeeded(rescue, transports, interrupted);
   if (survey.withData.length === 0 && interrupted === undefined) throw await createNoDataError(rescue, transports);
-  if (!asks && unreachableHosts.length > 0)
+  if (!userReviewsPlan && unreachableHosts.length > 0)
     throw new WizardError('preflight', t`${formatList(unreachableHosts)} cannot be reached.`, {
       why: t`If these hosts are only off, turn them on: no data is lost that way.`,
       next: [
@@ -82,14 +83,14 @@ export async function surveyHosts(
       ],
     });
   const withheldError = [...errors.values()].find(({ code }) => code === 'host-withheld');
-  if (!asks && withheldError)
+  if (!userReviewsPlan && withheldError)
     throw withheldError.extend({
       next: [t`To go on without it:`, formatCommand(rescue, survey.gone), ...withheldError.next],
     });
   return survey;
 }
 
-/** The data may be intact on a disk that is not mounted. */
+/** Names any disk problem first, because the data may be intact on a disk that is not mounted. */
 async function createNoDataError(rescue: Rescue, transports: Transports): Promise<WizardError> {
   const { loaded, reference, state, run } = rescue;
   const { profile } = loaded;
@@ -112,8 +113,8 @@ async function createNoDataError(rescue: Rescue, transports: Transports): Promis
   });
 }
 
-export const pickOpen = (opened: ReadonlyMap<string, Transport | WizardError>): Map<string, Transport> =>
-  new Map([...opened].filter((entry): entry is [string, Transport] => !(entry[1] instanceof WizardError)));
+export const pickOpen = (transportsOrErrors: ReadonlyMap<string, Transport | WizardError>): Map<string, Transport> =>
+  new Map([...transportsOrErrors].filter((entry): entry is [string, Transport] => !(entry[1] instanceof WizardError)));
 
 /**
  * Guard: only a cluster that cannot regain its quorum is rescued. Every rescue, new or resumed, passes here before its plan and
@@ -134,9 +135,10 @@ export async function assertRescueNeeded(
   const changed = disks.flatMap(({ host, isChanged }) => (isChanged ? host : []));
   const intact = withData.filter((host) => !changed.includes(host));
   const decision = await inspectMembers(rescue, transports, { gone, intact, changed });
+  // `members` are those that have the quorum, or could form it.
   const { verdict, members } = decision;
-  const isConfirmed = verdict === 'may-form-quorum' && rescue.options.over !== undefined;
-  if (verdict === 'needed' || isConfirmed)
+  const isForcedByUser = verdict === 'may-form-quorum' && rescue.options.over !== undefined;
+  if (verdict === 'needed' || isForcedByUser)
     return { gone, withData, changed, answering: gone.filter((host) => members.includes(host)) };
   await dropRecord(rescue);
   throw createRefusal(rescue, { ...decision, transports, gone, intact, changed });
@@ -153,6 +155,7 @@ function inspectDisks({ loaded, wanted, run }: Rescue, transports: Transports, i
     // A directory that was moved aside has a timestamp from this computer's clock in its name. These sort as text.
     const lineAtStart = `aside ${formatStamp(interrupted.begunAt)}`;
     const isMovedAside = lines.some((line) => line.startsWith('aside ') && line >= lineAtStart);
+    // A host that had no data when that rescue began can only have data from the rescue.
     const wasSurvivor = interrupted.survivors.includes(host);
     return { host, hasData, isChanged: isMovedAside || lines.includes('restored') || !wasSurvivor };
   });
