@@ -9,8 +9,8 @@ import type { PackOptions, SaveOptions } from './save.ts';
 import type { ScheduleOptions } from './schedule/run.ts';
 import type { ShowOptions } from './show.ts';
 
-const FILE = 'snapshot file, or a name from "snapshot list" to download';
-const FROM = 'current location of the off-site copies, in --copy-to format; default: the configured one';
+const FILE_HELP = 'snapshot file, or a name from "snapshot list" to download';
+const FROM_HELP = 'current location of the off-site copies, in --copy-to format; default: the configured one';
 
 export function defineSnapshotCommands(snapshot: CliCommand): void {
   snapshot
@@ -80,14 +80,14 @@ function addReadingCommands(snapshot: CliCommand): void {
     .profileArgument()
     .description('list the backups on the hosts, off-site and in this folder, newest first')
     .examples('etcd-wizard snapshot list homelab', 'etcd-wizard snapshot list homelab --from /media/usb')
-    .option('--from <place>', FROM)
+    .option('--from <place>', FROM_HELP)
     .accessOptions()
     .runs(async (io, profile: string, options: CopyReadOptions) =>
       (await import('./list.ts')).listSnapshots(io, profile, options),
     );
   snapshot
     .command('show')
-    .argument('<file>', FILE)
+    .argument('<file>', FILE_HELP)
     .argument('[prefix]', 'key prefix, such as /registry/configmaps/; default: all keys')
     .description('browse the keys in a snapshot and see what has changed since')
     .examples(
@@ -96,7 +96,7 @@ function addReadingCommands(snapshot: CliCommand): void {
       'etcd-wizard snapshot show FILE --compare homelab',
     )
     .option('--compare <profile>', 'also show which keys have been deleted or changed in this cluster')
-    .option('--from <place>', FROM)
+    .option('--from <place>', FROM_HELP)
     .accessOptions()
     .runs(async (io, file: string, prefix: string | undefined, options: ShowOptions) =>
       (await import('./show.ts')).showSnapshot(io, file, prefix, options),
@@ -104,15 +104,15 @@ function addReadingCommands(snapshot: CliCommand): void {
   snapshot
     .command('restore')
     .profileArgument()
-    // Optional for the parser only: until 0.1.0 the command took none.
-    .argument('[file]', `${FILE}, or a member’s data directory or db file`)
+    // The file is required, but the command checks that itself, because until 0.1.0 it took no file.
+    .argument('[file]', `${FILE_HELP}, or a member’s data directory or db file`)
     .description('restore a snapshot on all members; their current data is moved aside')
     .examples(
       'etcd-wizard snapshot restore homelab homelab-20261220T143000Z-r1234-0a1b2c3d4e5f.db',
       'etcd-wizard snapshot restore homelab FILE --over homelab --yes',
     )
     .accessOptions()
-    .option('--from <place>', FROM)
+    .option('--from <place>', FROM_HELP)
     .dryRunOption()
     .option('--over <cluster>', 'cluster name, to confirm replacing the data of a working cluster')
     .option('--other-cluster', 'allow a snapshot from another cluster')
@@ -125,7 +125,7 @@ function addReadingCommands(snapshot: CliCommand): void {
   snapshot
     .command('restore-keys')
     .profileArgument()
-    .argument('<file>', FILE)
+    .argument('<file>', FILE_HELP)
     .description('restore selected keys from a snapshot into a running cluster; other keys are not changed')
     .examples(
       'etcd-wizard snapshot restore-keys homelab FILE --key /registry/configmaps/default/settings',
@@ -135,7 +135,7 @@ function addReadingCommands(snapshot: CliCommand): void {
     .repeatableOption('--prefix <prefix>', 'all keys with this prefix')
     .option('--deleted', 'only restore deleted keys; keep newer values')
     .option('--without-lease', 'include keys whose lease has expired; they are restored without a lease')
-    .option('--from <place>', FROM)
+    .option('--from <place>', FROM_HELP)
     .accessOptions()
     .dryRunOption()
     .runs(async (io, profile: string, file: string, options: RestoreKeysOptions) =>

@@ -26,6 +26,7 @@ export const snapshots: Feature = {
       title: t`Restore a snapshot`,
       detail: t`recover the data from a backup`,
       isOnPage: true,
+      // Recommended commands that the app can run at a key press. "FILE" is the placeholder in such a command.
       steps: {
         'snapshot list': (args) => (args.length === 0 ? CHOOSE_BACKUP_STEP : undefined),
         'snapshot restore': (args) => (args.join(' ') === 'FILE' ? CHOOSE_BACKUP_STEP : undefined),
@@ -51,6 +52,7 @@ export const snapshots: Feature = {
     ...operations,
     'recovery-kit': { start: async (...args) => (await import('./kit.ts')).saveKit(...args) },
   },
+  // How an interrupted `restore-keys` is reported.
   journal: { keys: { describe: () => t`Restoring keys from a snapshot has not finished.` } },
   loadJob: async () => (await import('./schedule/job.ts')).snapshotJob,
   createHealthCheck: async ({ profile, connections }) =>

@@ -21,6 +21,7 @@ export async function saveKit(
   run: RunContext,
 ): Promise<RunEnd> {
   const { saved } = await saveInto(io, name, { to }, run);
+  // The pack is the encrypted file.
   const writePack = await preparePack(io, await openProfile(io, name));
   const warnings = await writePack(toKitPack(saved.file), passphrase);
   const summary = [

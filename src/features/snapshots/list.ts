@@ -65,8 +65,8 @@ function printBackups(io: CommandIo, backups: readonly Backup[], reference: stri
     formatPlaces(backup),
   ]);
   for (const line of formatTable([[t`name`, t`taken`, t`size`, t`location`], ...rows])) io.out(line, 'as-is');
-  const printCommand = (...words: string[]) =>
-    io.out(`  ${quoteAll(['etcd-wizard', 'snapshot', ...words, ...(from ? ['--from', from] : [])])}`);
+  const printCommand = (...args: string[]) =>
+    io.out(`  ${quoteAll(['etcd-wizard', 'snapshot', ...args, ...(from ? ['--from', from] : [])])}`);
   io.out('');
   io.out(t`To see what has changed since a backup and restore selected keys:`);
   printCommand('show', newest.name, '--compare', reference);
@@ -74,15 +74,17 @@ function printBackups(io: CommandIo, backups: readonly Backup[], reference: stri
   printCommand('restore', reference, newest.name);
 }
 
-function printProblems(io: CommandIo, { hosts, copies }: FoundBackups, to: string | undefined): void {
+function printProblems(io: CommandIo, { hosts, copies }: FoundBackups, copyDestination: string | undefined): void {
   for (const { host, problem, error, isUnread } of hosts) {
     if (problem !== undefined) io.err(cleanLine(`▲ ${host}: ${problem}`));
+    // If nothing could be read on the host (`isUnread`), `problem` has already said why.
     if (error === undefined || isUnread) continue;
     const reason = [error.withoutHost, error.code === 'remote' && error.why].filter(Boolean).join(' ');
     io.err(cleanLine(`▲ ${host}: ${t`Older backups are not listed.`} ${reason}`));
   }
   if (copies?.error !== undefined) for (const line of formatError(copies.error)) io.err(line);
-  else if (to !== undefined && copies?.names.length === 0) io.out(t`There are no copies in ${to} yet.`);
+  else if (copyDestination !== undefined && copies?.names.length === 0)
+    io.out(t`There are no copies in ${copyDestination} yet.`);
 }
 
 const describeCopy = (name: string) => ({ file: name, at: parseSnapshotName(name)?.at.toISOString() });

@@ -65,18 +65,20 @@ async function restoreKeysWithPrompts(tools: MenuTools, name: string): Promise<v
   const snapshot = await services.openSnapshot(name, file, await getAccess(tools));
   if (snapshot.problem !== undefined) prompter.printText(snapshot.problem);
   const { runRestoreKeys } = await import('./keys/run.ts');
+  // The path from all keys ('') to the folder that is shown. "Back" removes the last one.
   const openPrefixes = [''];
   for (;;) {
-    const { prefix, rows, others } = listRows(snapshot, openPrefixes.at(-1) ?? '');
+    const { prefix, rows, others: hiddenCount } = listRows(snapshot, openPrefixes.at(-1) ?? '');
     prompter.print('', prefix === '' ? t`All keys` : formatKey(prefix));
     if (rows.length === 0) prompter.print(t`It contains no keys.`);
+    // The row without an entry stands for all deleted keys of this folder.
     const choices = rows.map(({ title, detail, entry }) => ({
       value: entry === undefined ? ALL_DELETED : formatKey(entry.name),
       label: title,
       detail,
     }));
     prompter.list(choices);
-    if (others > 0) prompter.print(t`${others} more not shown.`);
+    if (hiddenCount > 0) prompter.print(t`${hiddenCount} more not shown.`);
     const question = t`Restore which one? Number or key prefix, < to go back`;
     const typed = await prompter.choose(question, choices, BACK, true);
     if (typed === BACK) {
@@ -101,6 +103,7 @@ async function copyWithPrompts({ io, services, prompter }: MenuTools, name: stri
   const to = (await services.loadProfile(name)).profile.snapshots?.copies?.to;
   if (to !== undefined) prompter.printText(t`The hosts copy their snapshots to ${to}. Enter "none" to stop.`);
   const example = `${to === undefined ? '' : `[${to}], `}USER@HOST:/FOLDER, /mnt/usb, s3:https://SERVER/BUCKET`;
+  // An empty answer keeps the present destination, or goes back if there is none.
   const typed = (await prompter.text(t`Destination? ${example}, < to go back: `)) || to || BACK;
   if (typed !== BACK) await scheduleOperation.run(io, name, { copyTo: typed });
 }

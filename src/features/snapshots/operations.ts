@@ -23,12 +23,14 @@ export const operations: Feature['operations'] = {
   restore: {
     async start(io, name, operation, run) {
       const { toSnapshot } = await import('./restore/run.ts');
+      // A copied data directory is converted into a snapshot first, which the user may decline.
       const file = await toSnapshot(io, name, await fetchFile(io, name, operation.file, run), run);
       if (file === undefined) return DECLINED;
       run.emit({ type: 'note', text: t`Snapshot: ${basename(file)}` });
       return restoreOperation.start(io, name, { file, asks: true }, run);
     },
     async check(io, name, { file }) {
+      // A backup that is not downloaded yet cannot be checked.
       if ((await import('./backups/fetch.ts')).isBackupName(file)) return;
       await (await import('./restore/run.ts')).checkSnapshot(io, name, file);
     },

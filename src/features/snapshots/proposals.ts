@@ -69,7 +69,7 @@ export async function openSnapshot(
 ): Promise<OpenedSnapshot> {
   const io = withSignal(given, access);
   const { profile } = await openProfile(io, name);
-  const found = await fetchBackup(io, file, {
+  const localFile = await fetchBackup(io, file, {
     profile,
     reference: name,
     options: {},
@@ -77,10 +77,11 @@ export async function openSnapshot(
     // The page has its own progress indicator.
     report: () => undefined,
   });
-  const path = resolve(expandHome(found, io.environment.HOME || undefined));
+  const path = resolve(expandHome(localFile, io.environment.HOME || undefined));
   const { source } = await openKeys(path, { signal: io.signal });
   try {
     const { table } = source;
+    // The empty prefix compares all keys. If the comparison fails, the keys can still be browsed.
     return await compareWith(io, name, source, '').then(
       ({ changes }) => ({ table, changes }),
       (thrown: unknown) => ({ table, problem: asWizardError(thrown).message }),

@@ -30,7 +30,8 @@ export const isBackupName = (file: string): boolean =>
   parseSnapshotName(file) !== undefined && !existsSync(resolve(file));
 
 /**
- * Downloads a backup into the current folder. A path is returned as it is.
+ * Returns the local path of a backup, after downloading it into the current folder if necessary. An argument that is not
+ * a backup's name is returned as it is.
  * @throws WizardError
  */
 export async function fetchBackup(io: CommandIo, file: string, request: FetchRequest): Promise<string> {
@@ -48,6 +49,7 @@ export async function fetchBackup(io: CommandIo, file: string, request: FetchReq
     } catch (thrown) {
       const failure = asWizardError(thrown);
       // The code `state` means that this computer cannot store the file, so no other source would help.
+      // With `--from`, there is no other source.
       if (failure.code === 'interrupted' || failure.code === 'state' || options.from !== undefined) throw failure;
       failures.push(failure);
     }
@@ -56,20 +58,21 @@ export async function fetchBackup(io: CommandIo, file: string, request: FetchReq
 }
 
 /**
- * Lists a download function for each place that may have the backup, the most likely first. Each returns false if its place does
- * not have it.
+ * Lists a download function for each location that may have the backup, the most likely first. Each returns false if
+ * its location does not have it.
  */
 function listSources(io: CommandIo, name: string, request: FetchRequest): (() => Promise<boolean>)[] {
   const { profile, options, questions } = request;
   const fromCopies = () => downloadCopy(io, name, request).then(() => true);
   if (options.from !== undefined) return [fromCopies];
   const fromHost = (host: ProfileHost) => () =>
-    withTransports([host], buildConnectOptions(io, questions, io.signal, options), async (opened) => {
-      const transport = opened.get(host.name);
+    withTransports([host], buildConnectOptions(io, questions, io.signal, options), async (transportsOrErrors) => {
+      const transport = transportsOrErrors.get(host.name);
       if (transport instanceof WizardError) throw transport;
       return transport !== undefined && downloadFromHost(transport, profile, name, io.signal);
     });
   const hosts = name.startsWith(`${profile.name}-`) ? profile.hosts : [];
+  // The name of a scheduled snapshot begins with CLUSTER-HOST.
   const hasTakenSnapshot = (host: ProfileHost) => parseSnapshotName(name)?.cluster === `${profile.name}-${host.name}`;
   return [
     ...hosts.filter(hasTakenSnapshot).map(fromHost),

@@ -18,7 +18,7 @@ export const getRescueFolder = ({ paths }: CommandIo, cluster: string): string =
 /** A time limit for listing the off-site copies. restic retries for minutes, which would hold back the other backups. */
 export const COPIES_MS = 30_000;
 
-/** One snapshot, with all places that have it. */
+/** One snapshot, with all locations that have it. */
 export interface Backup {
   name: string;
   at: Date;
@@ -29,13 +29,14 @@ export interface Backup {
   isOffSite?: true;
   /** Its path on this computer, if it is there. */
   path?: string;
-  /** What saved it on this computer. Absent for a file in the current folder. */
+  /** What saved it on this computer: an upgrade, a recovery kit or a rescue. Absent for a file in the current folder. */
   origin?: 'upgrade' | 'kit' | 'rescue' | undefined;
 }
 
-/** A backup as one place reports it. */
+/** A backup as one location (a host, the off-site copies or a local folder) reports it. */
 type Sighting = Partial<Backup> & { name: string };
 
+/** The off-site copies, or why they could not be listed. */
 interface Copies {
   names: string[];
   error?: WizardError;
@@ -49,15 +50,15 @@ export interface FoundBackups {
 }
 
 /**
- * A place that cannot be read does not hide the others.
+ * A location that cannot be read is returned with its error, and the others are still searched.
  * @param copiesMs how long to wait for the off-site copies
  * @throws WizardError only `interrupted`
  */
 export function findBackups(io: CommandIo, request: BackupRequest, copiesMs?: number): Promise<FoundBackups> {
   const { profile, questions, options } = request;
-  const search = async (opened: NonNullable<BackupRequest['opened']>) => {
-    const hosts = await Promise.all([...opened].map((each) => listOnHost(each, profile, io.signal)));
-    const copies = profile.snapshots?.copies && (await findCopies(io, { ...request, opened }, copiesMs));
+  const search = async (connections: NonNullable<BackupRequest['opened']>) => {
+    const hosts = await Promise.all([...connections].map((each) => listOnHost(each, profile, io.signal)));
+    const copies = profile.snapshots?.copies && (await findCopies(io, { ...request, opened: connections }, copiesMs));
     const backups = mergeBackups([
       ...hosts.flatMap(({ host, files }) => files.map((file) => ({ ...file, hosts: [host] }))),
       ...(copies?.names ?? []).map((name): Sighting => ({ name, isOffSite: true })),
@@ -65,6 +66,7 @@ export function findBackups(io: CommandIo, request: BackupRequest, copiesMs?: nu
     ]);
     return { backups, hosts, copies };
   };
+  // The caller may have connected to the hosts already.
   if (request.opened) return search(request.opened);
   return withTransports(profile.hosts, buildConnectOptions(io, questions, io.signal, options), search);
 }

@@ -5,9 +5,11 @@ LC_ALL=C; export LC_ALL
 fail() { printf '%s\n' "$1" >&2; exit 1; }
 . ../../../hosts/scripts/enter.sh
 folder=$1 name=$2
+## Exits with MISSING of on-hosts.ts if the folder or the named snapshot does not exist.
 [ -d "$folder" ] || exit @MISSING@
 enter "$folder"
 # As when saving: another account must not supply the data. On a network's disk root's files may belong to nobody.
+## The owner may be this user, nobody (65534), or an ID that has no account on this host.
 owner=$(stat -c %u .)
 case $owner in
   "$(id -u)" | 65534) ;;

@@ -66,25 +66,31 @@ export async function listOnHost(
   profile: Profile,
   signal: AbortSignal,
 ): Promise<HostBackups> {
-  let timer: Pick<HostBackups, 'newest' | 'problem'> | undefined;
+  let timerReport: Pick<HostBackups, 'newest' | 'problem'> | undefined;
   try {
     if (transport instanceof WizardError) throw transport;
     if (!(await mayHaveBackups(transport, profile, signal))) return { host, files: [] };
     const result = await readTimerResult(transport, SNAPSHOTS);
     const problem = profile.snapshots && findSnapshotFailure(result, profile.snapshots, Date.now());
-    timer = { newest: readHostSnapshot(result), problem };
+    timerReport = { newest: readHostSnapshot(result), problem };
     const output = (await runScript(transport, profile, '', { signal })) ?? '';
+    // Each line is `SIZE ./NAME`.
     const lines = [...output.toString().matchAll(/^(\d{1,15}) \.\/(\S+)$/gm)];
     const files = lines.map(([, bytes, name = '']) => ({ name, bytes: Number(bytes) }));
-    return { host, ...timer, files: files.filter(({ name }) => name.startsWith(`${profile.name}-`)) };
+    return { host, ...timerReport, files: files.filter(({ name }) => name.startsWith(`${profile.name}-`)) };
   } catch (thrown) {
     const error = asWizardError(thrown);
     if (error.code === 'interrupted') throw error;
-    if (timer === undefined) return { host, files: [], problem: error.message, isUnread: true, error };
-    // Listing the folder has failed, which takes root. The timer's result, which every user can read, still names the newest
-    // snapshot.
-    const { newest } = timer;
-    return { host, ...timer, files: newest ? [{ name: posix.basename(newest.path), bytes: newest.bytes }] : [], error };
+    if (timerReport === undefined) return { host, files: [], problem: error.message, isUnread: true, error };
+    // Only listing the folder, which needs root, has failed. The timer's result, which every user can read, still names
+    // the newest snapshot.
+    const { newest } = timerReport;
+    return {
+      host,
+      ...timerReport,
+      files: newest ? [{ name: posix.basename(newest.path), bytes: newest.bytes }] : [],
+      error,
+    };
   }
 }
 
@@ -98,6 +104,7 @@ export async function downloadFromHost(
   if (!(await mayHaveBackups(transport, profile, signal))) return false;
   return download(name, async (options, getChecksum) => {
     if ((await runScript(transport, profile, name, { ...options, signal })) === undefined) return false;
+    // A snapshot's name has the start of its SHA-256.
     if (getChecksum().startsWith(parseSnapshotName(name)?.checksum ?? '')) return true;
     throw new WizardError('proof', t`The backup on ${transport.host} is corrupt: its checksum does not match.`);
   });

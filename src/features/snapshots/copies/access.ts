@@ -58,27 +58,29 @@ export async function withCopyAccess<T>(
   run: RunContext,
   work: (access: CopyAccess) => Promise<T>,
 ): Promise<T> {
-  const { profile, to, isKnown, options } = request;
+  const { profile, to, isKnown: mayHostsHaveSecrets, options } = request;
   const { copies } = new ClusterState(io.paths.state, profile.name);
-  const existingSecrets = (await copies.read()) ?? (isKnown ? await readFromHosts(io, request, run) : undefined);
+  const existingSecrets =
+    (await copies.read()) ?? (mayHostsHaveSecrets ? await readFromHosts(io, request, run) : undefined);
   const password = options.copyPasswordFile
     ? await readSecretFile(options.copyPasswordFile)
     : (existingSecrets?.password?.trim() ?? createPassword());
   registerSecret(password);
   const withPassword = { ...existingSecrets, password: `${password}\n` };
   const file = `${copies.folder}/password`;
-  const place = parseCopyPlace(to);
-  if (place?.kind === 'ssh')
-    return withLogin(io, request, place, existingSecrets, run, ({ secrets, allow }) => {
+  const destination = parseCopyPlace(to);
+  if (destination?.kind === 'ssh')
+    return withSshLogin(io, request, destination, existingSecrets, run, ({ secrets, allow: authorizeKey }) => {
       const allSecrets = { ...withPassword, ...secrets };
       const grant = async () => {
         await copies.save(allSecrets);
-        await allow();
+        await authorizeKey();
       };
       return work({ secrets: allSecrets, file, grant });
     });
-  const needsKey = place?.kind === 's3' && (existingSecrets?.s3 === undefined || options.copyLoginFile !== undefined);
-  const secrets = needsKey ? { ...withPassword, s3: await askForKey(options, to, run) } : withPassword;
+  const needsKey =
+    destination?.kind === 's3' && (existingSecrets?.s3 === undefined || options.copyLoginFile !== undefined);
+  const secrets = needsKey ? { ...withPassword, s3: await askForS3Key(options, to, run) } : withPassword;
   return work({ secrets, file, grant: () => copies.save(secrets) });
 }
 
@@ -98,20 +100,24 @@ async function readFromHosts(
   { profile, options }: Request,
   { interaction, signal }: RunContext,
 ): Promise<CopySecrets | undefined> {
-  return withTransports(profile.hosts, buildConnectOptions(io, interaction, signal, options), async (opened) => {
-    for (const transport of opened.values()) {
-      if (transport instanceof WizardError) continue;
-      const secrets = await readCopySecrets(transport, { signal });
-      if (secrets !== undefined) return secrets;
-    }
-    const unreachable = [...opened.values()].find((each) => each instanceof WizardError);
-    if (unreachable instanceof WizardError) throw unreachable;
-    return undefined;
-  });
+  return withTransports(
+    profile.hosts,
+    buildConnectOptions(io, interaction, signal, options),
+    async (transportsOrErrors) => {
+      for (const transport of transportsOrErrors.values()) {
+        if (transport instanceof WizardError) continue;
+        const secrets = await readCopySecrets(transport, { signal });
+        if (secrets !== undefined) return secrets;
+      }
+      const unreachable = [...transportsOrErrors.values()].find((each) => each instanceof WizardError);
+      if (unreachable instanceof WizardError) throw unreachable;
+      return undefined;
+    },
+  );
 }
 
 /** Connects to the SSH destination, and creates a key for the hosts unless they have one. That key is limited to SFTP. */
-async function withLogin<T>(
+async function withSshLogin<T>(
   io: CommandIo,
   { profile, alias, options }: Request,
   { user, host, port }: Extract<CopyPlace, { kind: 'ssh' }>,
@@ -126,8 +132,8 @@ async function withLogin<T>(
   const publicKey = `restrict,command="internal-sftp" ${newPair?.public ?? (await formatAuthorizedKey(privateKey, comment))}`;
   const ssh = { host: alias ?? host, user, port };
   const connect = buildConnectOptions(io, interaction, signal, options);
-  return withTransports([{ name: ssh.host, address: host, ssh }], connect, async (opened) => {
-    const [transport] = opened.values();
+  return withTransports([{ name: ssh.host, address: host, ssh }], connect, async (transportsOrErrors) => {
+    const [transport] = transportsOrErrors.values();
     if (transport === undefined || transport instanceof WizardError) throw transport;
     emit({
       type: 'note',
@@ -161,10 +167,12 @@ async function listHostKeys(
   { host, port }: { host: string; port: number },
 ): Promise<string> {
   const target = await resolveTarget(ssh.host, ssh.host, ssh, { environment: io.environment });
+  // A key that is stored without a port counts, too.
   const names = [target.knownHostsPort, 22].map((each) => formatKnownHostsName(target.knownHostsHost, each));
   const files = [...target.knownHostsFiles, io.paths.knownHosts];
   const texts = await Promise.all(files.map((file) => readFile(file, 'utf8').catch(() => '')));
   const entries = texts.flatMap((text, index) => parseKnownHosts(text, files[index] ?? ''));
+  // Entries with a marker (@revoked, @cert-authority) are not host keys to trust.
   const acceptedKeys = dropReplaced(entries, formatKnownHostsName(target.knownHostsHost, target.knownHostsPort)).filter(
     (entry) => entry.marker === undefined && names.some((name) => coversName(entry.names, name)),
   );
@@ -175,7 +183,7 @@ async function listHostKeys(
 }
 
 /** @returns the S3 access key as two lines: its ID and its secret */
-async function askForKey(
+async function askForS3Key(
   { copyLoginFile }: CopyAccessOptions,
   to: string,
   { interaction }: RunContext,
@@ -183,7 +191,7 @@ async function askForKey(
   if (copyLoginFile !== undefined) {
     const [id = '', key = ''] = (await readPrivateFile(copyLoginFile)).split(/\r?\n/);
     registerSecret(key);
-    return checkKey(id.trim(), key.trim());
+    return checkS3Key(id.trim(), key.trim());
   }
   const ask = async (id: string, prompt: string) => {
     const typed = await interaction.secret({ id: `${id}:${to}`, kind: 'copy-login', prompt, retry: false });
@@ -191,10 +199,10 @@ async function askForKey(
     registerSecret(typed);
     return typed.trim();
   };
-  return checkKey(await ask('s3-id', t`Access key ID for ${to}`), await ask('s3-key', t`Secret access key`));
+  return checkS3Key(await ask('s3-id', t`Access key ID for ${to}`), await ask('s3-key', t`Secret access key`));
 }
 
-function checkKey(id: string, key: string): string {
+function checkS3Key(id: string, key: string): string {
   if (![id, key].every((each) => /^[\x21-\x7e]{1,300}$/.test(each)))
     throw new WizardError('usage', t`This is not a valid S3 access key.`, {
       why: t`It consists of an ID and a secret, without spaces; in a file, put each on its own line. The values are hidden.`,

@@ -8,6 +8,11 @@ umask 077
 LC_ALL=C TZ=UTC0; export LC_ALL TZ
 @FIXED_PATH@
 cd @SNAPSHOTS_FOLDER@ || exit 1
+## `how` is the mode: empty for the timer, `now` for a copy on request, `begin` for the setup, which creates the
+## repository.
+## `status` is the exit status of save.sh. `name` and `newest` are the newest verified copy and its time in epoch
+## seconds.
+## `state` is the previous result (ok, failed, unready or absent), and `work` a temporary folder.
 here=$PWD secrets=@COPIES_FOLDER@ how=${1-} newest=0 name= state= work=
 status=0
 if [ "$how" != begin ]; then
@@ -17,6 +22,7 @@ if [ "$how" != begin ]; then
 fi
 . ../../../hosts/scripts/is-busy.sh
 [ -n "$how" ] || ! is_busy || exit "$status"
+## Sets `every` (the interval in seconds), `folder` (of the snapshots), and the `copy_…` variables of the destination.
 . ./settings
 . ./open-copies.sh
 . ../../../hosts/scripts/to-number.sh
@@ -27,6 +33,8 @@ exec 9>"$secrets/lock"
 if ! command -v flock >/dev/null; then : # restic has locks of its own
 elif [ "$how" = begin ]; then flock 9
 else flock -n 9 || exit "$status"; fi
+## `saved` and `file` are the time and the path of this host's latest snapshot, from the file `last`. `saved` is 0
+## without one.
 saved=0 file=
 { { read -r _ && read -r _ saved _ file; } <last; } 2>/dev/null
 state=$(sed -n 's/^copies: \([a-z]*\) .*/\1/p' copied 2>/dev/null)
@@ -54,6 +62,7 @@ report() {
   printf '%s\n' "$2" >&2
   [ -n "${INVOCATION_ID-}" ] || logger -t @SNAPSHOTS_UNIT@ -- "$2" 2>/dev/null
 }
+## A failure is reported as `unready` during the setup, and in timer runs until the setup has succeeded.
 fail() { if [ "$how$state" = unready ] || [ "$how" = begin ]; then report unready "$1"; else report failed "$1"; fi; exit 1; }
 command -v restic >/dev/null || fail 'restic is not installed there'
 
@@ -61,6 +70,7 @@ case $copy_to in
   /*)
     # A disk may be at one host only. What lies on the disk of the snapshots is no copy.
     if [ ! -d "$copy_to" ] || [ "$(stat -c %d -- "$copy_to")" = "$(stat -c %d -- "$folder")" ]; then
+      ## A host that never had the disk reports `absent`. One that has lost it fails.
       case $how$state in
         begin* | absent | nowabsent) report absent "There is no disk of its own at $copy_to"; exit "$status" ;;
       esac
@@ -95,9 +105,12 @@ reads_back() {
 postpone() { report ok 'The first copy follows within two hours.'; exit "$status"; }
 
 list_copies "$work" >"$work/names" 9>&- || fail "$copy_to cannot be read: $(explain $? "$work/errors")"
+## `last` is the newest copy in the repository whose date is not in the future.
 last=$(awk -F - -v future="$(date -u -d "@$future" +%Y%m%dT%H%M%SZ)" '$(NF - 2) <= future' "$work/names" | tail -n 1)
+## `own` is the name of this host's latest snapshot. `patience` is the time limit for reading a copy back, in seconds.
 own=${file##*/} patience=43200
 [ "$how" != begin ] || patience=120
+## No new copy is needed if this host has no snapshot, if its snapshot is copied already, or if no copy is due.
 if [ -n "$last" ] && { [ "$saved" = 0 ] || [ "$last" = "$own" ] || { [ "$how" != now ] && ! is_due "$(seconds "$last")"; }; }; then
   # The run that made it may have ended before it could check it.
   if [ "$last" = "$name" ] || reads_back $patience "$last"; then
@@ -107,6 +120,7 @@ if [ -n "$last" ] && { [ "$saved" = 0 ] || [ "$last" = "$own" ] || { [ "$how" !=
   fi
 fi
 [ "$saved" != 0 ] || postpone
+## The setup copies at most 16 MiB itself, and leaves a larger snapshot to the timer.
 [ "$how" != begin ] || [ "$(stat -c %s -- "$file")" -le 16777216 ] || postpone
 
 has_unlocked=

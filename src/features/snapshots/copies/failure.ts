@@ -14,6 +14,7 @@ export interface CopyResult {
   state: 'ok' | 'failed' | 'unready' | 'absent';
   /** Epoch milliseconds by the host's clock. */
   at: number;
+  /** The script's message, as a sentence. */
   text: string;
   /** When the newest copy's snapshot was taken, as far as this host knows. Any host may have made that copy. */
   newest?: number;
@@ -23,12 +24,12 @@ export interface CopyResult {
 export function readCopyResult(content = ''): CopyResult | undefined {
   const [, state, seconds, text = ''] = /^copies: (ok|failed|unready|absent) (\d+) (.*?)[.: ]*$/m.exec(content) ?? [];
   if (state === undefined) return undefined;
-  const [, newest] = /^copied: (\d+) /m.exec(content) ?? [];
+  const [, newestSeconds] = /^copied: (\d+) /m.exec(content) ?? [];
   return {
     state: state as CopyResult['state'],
     at: Number(seconds) * 1000,
     text: `${text}.`,
-    ...(newest !== undefined && { newest: Number(newest) * 1000 }),
+    ...(newestSeconds !== undefined && { newest: Number(newestSeconds) * 1000 }),
   };
 }
 
@@ -39,7 +40,7 @@ export const findNewestCopy = (results: Iterable<CopyResult>): number | undefine
   );
 
 /**
- * One host copies for all, so another host's failure counts only if the newest copy is late.
+ * A copy from any one host is enough, so a host's failure counts only if the newest copy is late.
  * @param results by host
  * @param hostCount the number of hosts in the cluster. One without a result may have the destination disk.
  * @returns why there is no recent copy, in sentences; undefined if all is well
@@ -56,17 +57,19 @@ export function findCopyFailure(
   if (allResults.every(({ state }) => state === 'absent'))
     return allResults.length < hostCount ? undefined : t`No host has a separate disk mounted at ${to}.`;
   const newest = findNewestCopy(allResults);
-  const interval = getSnapshotInterval(settings) * 1000;
+  const intervalMs = getSnapshotInterval(settings) * 1000;
+  // Only failures since the newest copy count.
   const failures = [...results].filter(
     ([, { state, at }]) => ['failed', 'unready'].includes(state) && at > (newest ?? 0),
   );
   const isLate = (limit: number) => newest === undefined || now > newest + limit + GRACE.copy * 1000;
   const [firstFailure] = failures;
-  if (firstFailure !== undefined && isLate(interval)) {
+  if (firstFailure !== undefined && isLate(intervalMs)) {
     const failedHosts = failures.map(([host]) => host);
     return t`${formatList(failedHosts)}: ${firstFailure[1].text}`;
   }
-  return newest !== undefined && isLate(2 * interval)
+  // Without a reported failure, one missed interval is tolerated.
+  return newest !== undefined && isLate(2 * intervalMs)
     ? t`The latest copy contains data from ${formatMoment(new Date(newest))}.`
     : undefined;
 }

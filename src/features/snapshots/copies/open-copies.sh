@@ -29,6 +29,7 @@ copies() {
   )
 }
 # explain STATUS FILE: why restic failed, from what it printed.
+## `LATE` begins the explanation of a timeout. In `explain`, `said` is the most useful line of restic's or ssh's output.
 LATE='It did not answer in time'
 explain() {
   # busybox's timeout has the status of the program that it ends.
@@ -46,6 +47,7 @@ explain() {
   printf '%s\n' "$said" | cut -c 1-300
 }
 # Names of all copies, the oldest first.
+## $1 is a folder for temporary files. The names are sorted by the timestamp in them.
 list_copies() {
   copies 120 snapshots --no-lock --json --tag @TAG@ >"$1/list" 2>"$1/errors" || return
   grep -o '"/[A-Za-z0-9_.-]*-[0-9]*T[0-9]*Z-r[0-9]*-[0-9a-f]*[.]db"' "$1/list" | tr -d '/"' |

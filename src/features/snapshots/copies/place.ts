@@ -25,7 +25,9 @@ export async function resolveCopyPlace(
 ): Promise<{ to: string; alias?: string }> {
   const text = typed.length > 1 ? typed.replace(/\/+$/, '') : typed;
   const match = SSH_FORMS.map((form) => form.exec(text)).find(Boolean);
-  if (!match || /^s3$/i.test(match[2] ?? '')) return { to: text };
+  // "s3:/…" also fits the scp form, with "s3" as its host.
+  const isS3 = /^s3$/i.test(match?.[2] ?? '');
+  if (!match || isS3) return { to: text };
   const [, user, name = '', port, folder] = match;
   const alias = name.replace(/^\[|\]$/g, '');
   const target = await resolveTarget(alias, alias, { user, port: port ? Number(port) : undefined }, { environment });
@@ -47,9 +49,9 @@ export async function resolveCopyPlace(
  * @throws WizardError `usage` for root, and for the accounts with which the user administers the hosts
  */
 export async function checkCopyAccount({ hosts, snapshots }: Profile, environment: NodeJS.ProcessEnv): Promise<void> {
-  const place = parseCopyPlace(snapshots?.copies?.to ?? '');
-  if (place?.kind !== 'ssh') return;
-  const { user, host, folder } = place;
+  const destination = parseCopyPlace(snapshots?.copies?.to ?? '');
+  if (destination?.kind !== 'ssh') return;
+  const { user, host, folder } = destination;
   const logins = await Promise.all(
     hosts.map(({ name, address, ssh }) => resolveTarget(name, address, ssh, { environment })),
   );

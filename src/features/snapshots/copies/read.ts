@@ -25,14 +25,14 @@ export interface CopyReadOptions extends AccessOptions {
   from?: string;
 }
 
-type Opened = ReadonlyMap<string, Transport | WizardError>;
+type Connections = ReadonlyMap<string, Transport | WizardError>;
 
 export interface BackupRequest {
   profile: Profile;
   options: CopyReadOptions;
   questions: ConnectQuestions;
   /** Connections to the hosts, if they are already open. */
-  opened?: Opened;
+  opened?: Connections;
 }
 
 /** A little longer than the script's own limit of 120 seconds. */
@@ -70,8 +70,8 @@ async function readCopies<T>(
     options.from === undefined
       ? profile.snapshots?.copies?.to
       : (await resolveCopyPlace(options.from, io.environment)).to;
-  const place = parseCopyPlace(to ?? '');
-  if (to === undefined || place === undefined)
+  const destination = parseCopyPlace(to ?? '');
+  if (to === undefined || destination === undefined)
     throw new WizardError('usage', t`${to ?? ''} is not a valid location for copies.`, {
       why: t`Expected USER@HOST:/FOLDER, a directory on a mounted disk or s3:https://SERVER/BUCKET.`,
     });
@@ -80,14 +80,14 @@ async function readCopies<T>(
   const read = async (
     transport: Transport,
     secretsFolder: string,
-    privileged: boolean,
+    isOnHost: boolean,
     execOptions: ExecOptions,
   ): Promise<Buffer> => {
-    const script = privileged ? READ_COPIES_ON_HOST : `${LOCAL_PATH}\n${READ_COPIES}`;
+    const script = isOnHost ? READ_COPIES_ON_HOST : `${LOCAL_PATH}\n${READ_COPIES}`;
     const { code, stdout, stderr } = await transport.exec(script, {
       ...execOptions,
       args: [secretsFolder, repository, login, port, name],
-      privileged,
+      privileged: isOnHost,
       signal: io.signal,
       label: t`read the off-site copies`,
     });
@@ -98,11 +98,11 @@ async function readCopies<T>(
   };
   const localTransport = createLocalTransport(t`this computer`);
   const { folder } = new ClusterState(io.paths.state, profile.name).copies;
-  const isReachableLocally = place.kind !== 'disk' || existsSync(join(to, profile.name));
+  const isReachableLocally = destination.kind !== 'disk' || existsSync(join(to, profile.name));
   const canReadLocally =
     isReachableLocally && !isWindows() && existsSync(join(folder, 'password')) && (await hasRestic(localTransport));
   if (canReadLocally) return attempt((execOptions) => read(localTransport, folder, false, execOptions));
-  const readThroughHosts = async (transports: Opened): Promise<T> => {
+  const readThroughHosts = async (transports: Connections): Promise<T> => {
     const failures: WizardError[] = [];
     for (const transport of transports.values()) {
       try {
@@ -110,6 +110,7 @@ async function readCopies<T>(
         return await attempt((execOptions) => read(transport, COPIES.folder, true, execOptions));
       } catch (thrown) {
         const failure = asWizardError(thrown);
+        // The code `state` means that this computer cannot store the file, so no other host would help.
         if (failure.code === 'interrupted' || failure.code === 'state') throw failure;
         failures.push(failure);
       }

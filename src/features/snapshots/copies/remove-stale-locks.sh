@@ -7,7 +7,9 @@ remove_stale_locks() {
     # shellcheck disable=SC2046 # Splits the output into fields.
     set -- $(copies 120 cat lock "$lock" --no-lock 2>/dev/null |
       sed -n 's/Z"/+00:00"/; s/.*"time": *"\([0-9-]*\)T\([0-9:]*\)[.0-9]*\([+-]\)\([0-9][0-9]\):\([0-9][0-9]\)".*/\1 \2 \3 \4 \5/p')
+    ## The lock's time is now in $1 (date), $2 (time), and $3 to $5 (sign, hours and minutes of its UTC offset).
     [ $# = 5 ] && at=$(date -u -d "$1 $2" +%s) || return
+    ## A leading zero is removed, because the shell would read the number as octal.
     offset=$((${4#0} * 3600 + ${5#0} * 60))
     [ "$3" = + ] || offset=$((-offset))
     [ $(($(date +%s) - at + offset)) -gt @STALE_LOCK_S@ ] || return

@@ -20,7 +20,7 @@ export const READ_COPIES_ON_HOST = `${FIXED_PATH}
 TMPDIR=/run; export TMPDIR
 ${READ_COPIES}`;
 
-/** A running restic renews its lock every five minutes; the rest allows for clocks that differ. */
+/** The age at which a lock is stale. A running restic renews its lock every five minutes, but clocks may differ. */
 const STALE_LOCK_S = 2 * 60 * 60;
 
 /**

@@ -53,23 +53,23 @@ export async function convertCopiedData(data: CopiedData, conversion: Conversion
       command: formatRestoreCommand(reference, data.path, options),
     });
   const target = { folder: resolve(), folderOption: 'cd', expectedBytes: (await stat(data.database)).size };
-  const taken =
-    data.files.length === 0
-      ? await addChecksum(data.database, await chooseCopyPath(target))
-      : await applyLog(data, conversion);
-  if (taken === undefined) return undefined;
-  const { copy, content } = taken;
+  const hasNoLog = data.files.length === 0;
+  const converted = hasNoLog
+    ? await addChecksum(data.database, await chooseCopyPath(target))
+    : await applyLog(data, conversion);
+  if (converted === undefined) return undefined;
+  const { copy, content } = converted;
   const { mtime } = await stat(data.database);
   const file = await publishCopy(
     copy,
     formatSnapshotName(profile.name, mtime, content.revision, copy.checksum),
     target,
   );
-  let loss = t`It has every write that this member had recorded as committed. The very last ones may be missing.`;
-  if (data.files.length === 0)
-    loss = t`This database has no log (member/wal) beside it, so writes that were only in the log are missing.`;
-  if (taken.logProblem !== undefined) loss = describeLostLog(taken.logProblem).join(' ');
-  run.emit({ type: 'note', text: `${t`Saved the data as ${file}.`} ${loss}` });
+  let lossNote = t`It has every write that this member had recorded as committed. The very last ones may be missing.`;
+  if (hasNoLog)
+    lossNote = t`This database has no log (member/wal) beside it, so writes that were only in the log are missing.`;
+  if (converted.logProblem !== undefined) lossNote = describeLostLog(converted.logProblem).join(' ');
+  run.emit({ type: 'note', text: `${t`Saved the data as ${file}.`} ${lossNote}` });
   return file;
 }
 
@@ -105,9 +105,9 @@ async function applyLog(data: CopiedData, conversion: Conversion): Promise<Taken
   return withTransports(
     profile.hosts,
     buildConnectOptions(io, run.interaction, run.signal, options),
-    async (opened) => {
+    async (transportsOrErrors) => {
       const reasons: string[] = [];
-      for (const [host, transport] of opened) {
+      for (const [host, transport] of transportsOrErrors) {
         try {
           if (transport instanceof WizardError) throw transport;
           run.emit({ type: 'waiting', host, reason: t`reading a copy of the data` });
@@ -147,6 +147,7 @@ async function installEtcd(
     const installs = actions.filter(({ kind }) => INSTALLS.includes(kind));
     return installs.length > 0 ? { actions: installs, unfinished: true as const } : { actions };
   };
+  // A `newToken` makes the planner treat the run as a restore. No step that runs here uses its value.
   const allowed = { newToken: `${loaded.profile.name}-restore`, takeOverCommand: command };
   const isWorthShowing = ({ unfinished, findings }: Plan) =>
     unfinished || findings.some(({ severity }) => severity === 'stop');
@@ -164,12 +165,13 @@ async function installEtcd(
   };
   const operation = { command, allowed, hasOwnRecord: true as const, plan: { arrange } };
   const request = { profile: loaded, profileName: reference, takeOver: options.takeOver ?? [], operation };
-  const { watched, isCause } = watchCa(installRun);
+  const { watched, isCause: isCausedByCa } = watchCa(installRun);
   try {
     await convergeOverSsh(io, request, options, watched);
   } catch (thrown) {
-    // An external CA is examined only after the installation, and the restore itself offers a new one.
-    if (hasOwnAuthority(loaded.profile) || !isCause(asWizardError(thrown))) throw thrown;
+    // An unavailable external CA is ignored here. It is checked only after the installation, and the restore itself will
+    // offer a new one.
+    if (hasOwnAuthority(loaded.profile) || !isCausedByCa(asWizardError(thrown))) throw thrown;
   }
   return isAccepted;
 }

@@ -15,6 +15,7 @@ import { getLayout } from '../../../runtimes/index.ts';
 import { readFileParts } from '../file/read.ts';
 
 interface CopiedFile {
+  /** Its path within a data directory, such as `member/snap/db`. */
   name: string;
   path: string;
   size: number;
@@ -23,6 +24,7 @@ interface CopiedFile {
 export interface CopiedData {
   /** The path that the user named. */
   path: string;
+  /** The path of the `db` file. */
   database: string;
   /** The database, its write-ahead log and etcd's other files, named as in a data directory. Empty if there is no log. */
   files: CopiedFile[];
@@ -34,6 +36,7 @@ export const describeRestoreWithoutLog = (): string =>
 /** A copied file cannot be read on this computer, so trying another host would not help. */
 export class CopiedFileError extends WizardError {
   constructor(path: string, why: string) {
+    // Any file but the database can be left out.
     const next = basename(path) === 'db' ? [] : [describeRestoreWithoutLog()];
     super('bad-input', t`${path} could not be read.`, { why, next });
   }
@@ -74,6 +77,7 @@ export async function* readCopiedFile({ path, size }: CopiedFile): AsyncGenerato
     );
 }
 
+/** Returns the file's stats, or undefined if it is missing. Throws if access is denied. */
 async function findFile(path: string) {
   try {
     return await stat(path);
@@ -96,7 +100,7 @@ export async function findCopiedData(path: string, profile: Profile): Promise<Co
   const stats = await stat(path).catch(() => undefined);
   if (stats?.isFile()) {
     if (!isDatabaseSize(stats.size)) return undefined;
-    // Under another name it may be a snapshot that was cut off, which the usual check reports.
+    // A file that is not named `db` may be a snapshot that was cut off, which the usual check reports.
     return basename(path) === 'db' ? listDataFiles(path, path, []) : undefined;
   }
   if (!stats?.isDirectory()) return undefined;

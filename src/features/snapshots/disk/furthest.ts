@@ -1,7 +1,7 @@
 /**
  * Finds the newest data among members that do not answer, by running etcd on a copy of each one's data directory.
  *
- * Guard: a rescue takes the newest data. Every rescue passes here, as does a `snapshot save` without a quorum.
+ * Guard: a rescue takes the newest data. Every rescue calls this, as does a `snapshot save` without a quorum.
  */
 
 import { t } from '../../../base/language.ts';
@@ -41,14 +41,14 @@ export async function openFurthestDisk(
   const { profile, signal } = search;
   const results = await Promise.allSettled(
     transports.map(async (transport) => {
-      const isCurrent = await hasToken(transport, search);
-      return { isCurrent, disk: await openDisk({ transport, profile }, search, signal) };
+      const hasCurrentToken = await hasToken(transport, search);
+      return { hasCurrentToken, disk: await openDisk({ transport, profile }, search, signal) };
     }),
   );
-  const opened = results.flatMap((result) => (result.status === 'fulfilled' ? result.value : []));
-  const [best, ...others] = opened.toSorted(
+  const openDisks = results.flatMap((result) => (result.status === 'fulfilled' ? result.value : []));
+  const [best, ...others] = openDisks.toSorted(
     (a, b) =>
-      Number(b.isCurrent) - Number(a.isCurrent) ||
+      Number(b.hasCurrentToken) - Number(a.hasCurrentToken) ||
       b.disk.revision - a.disk.revision ||
       b.disk.raftIndex - a.disk.raftIndex,
   );
@@ -75,5 +75,6 @@ async function hasToken(transport: Transport, { profile, token, signal }: DiskSe
   if (token === undefined) return true;
   const { confFile } = getLayout(profile, { name: transport.host, init: transport.init });
   const options = { args: [token, confFile], privileged: true, signal, label: t`read the configuration` };
+  // grep's status 1 means "not found". An unreadable file (status 2) is given the benefit of the doubt.
   return (await transport.exec('grep -qsF -e "$1" -- "$2"', options)).code !== 1;
 }

@@ -3,6 +3,7 @@
 ## network, and only root of this machine can reach it.
 ##
 ## It needs `fail MESSAGE`, the functions of find-tools.sh and enter.sh, and the variables of read-login.sh.
+## `member` is the process ID of the temporary etcd while it runs.
 member=
 
 # copy_data DATA WAL: only reads the original. WAL is empty if the log is in DATA.
@@ -22,6 +23,8 @@ has_log() (set +f && set -- "$1"/*.wal && [ -e "$1" ])
 copy_log() { ! has_log "$1" || (enter "$1" >&2 && set +f && tar -cf - ./*.wal) | tar -xof - -C box/data/member/wal; }
 
 # Only the programs work in this folder.
+## `within` runs a program in `box`, with a clean environment (`plain` of find-tools.sh). `ask` runs etcdctl against the
+## temporary etcd.
 within() { (cd box && plain "$@"); }
 ask() { within "$etcdctl" --endpoints unixs://client:1 --cert root.pem --key root-key.pem --insecure-skip-tls-verify "$@"; }
 
@@ -39,6 +42,8 @@ start_member() {
   problem='no log files were found; if they are on another disk, mount it'
   has_log box/data/member/wal || return 1
   # Its log names the other members, and it would dial them.
+  ## `alone` is a command prefix that takes the network away. If the programs run under a temporary account (`as` is
+  ## set), `isolated` asks `plain` for that instead.
   alone='' isolated=yes
   [ -n "$as" ] || ! unshare -n true 2>/dev/null || alone='unshare -n'
   # shellcheck disable=SC2209 # The variable holds the word.

@@ -24,6 +24,7 @@ fail() {
 }
 # A power cut can damage the log and spare the database. A restored copy of it gets a new log.
 log_problem=
+## Replaces the copy with a restore of its database alone. `problem` is why `start_member` has failed.
 drop_log() {
   stop_member KILL
   log_problem=$problem
@@ -37,6 +38,7 @@ cd /
 find_tools "$data" || fail "$missing"
 size=${uploaded:-$(du -skc -- "$data/member" ${wal:+"$wal"} | sed -n '$s/[^0-9].*//p')}
 # The copy, the snapshot, and the next file of its log.
+## Sizes are in kB. `root` becomes the first folder with enough free space (`there`).
 needed=$((size * 2 + 131072)) root=
 for folder in "$@"; do
   there=$(free "$folder")
@@ -45,6 +47,7 @@ done
 [ -n "$root" ] || fail "a copy of its data needs $((needed / 1024)) MiB free in $1" 73
 enter "$root"
 # Leftovers of a power cut.
+## A work folder's name ends with the ID of its process. It is removed if that process is gone.
 for left in ./.etcd-wizard-disk.*; do
   if [ -d "$left" ] && [ ! -h "$left" ] && [ ! -d "/proc/${left##*.}" ]; then rm -rf -- "$left"; fi
 done

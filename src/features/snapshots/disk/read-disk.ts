@@ -78,6 +78,10 @@ export const describeLostLog = (logProblem: string): string[] => [
   t`Reason: ${logProblem}`,
 ];
 
+/**
+ * The first four arguments of read-disk.sh: the member's name, and the folders of its data, its log and etcd's
+ * programs.
+ */
 function listDiskArguments(profile: Profile, { host: name, init }: Transport): [string, string, string, string] {
   const { dataDir, walDir = '' } = getLayout(profile, { name, init });
   const { program } = profile.etcd;
@@ -94,7 +98,7 @@ export async function openDisk(
   signal: AbortSignal,
 ): Promise<OpenDisk> {
   const { transport, profile, upload } = source;
-  const login = await createRootLogin();
+  const rootCredentials = await createRootLogin();
   const path = await chooseCopyPath({ ...target, expectedBytes: 0 });
   const hash = createHash('sha256');
   let handle: number | undefined;
@@ -106,12 +110,13 @@ export async function openDisk(
   const args = listDiskArguments(profile, transport);
   const [, dataDir] = args;
   const isLocal = transport.kind === 'local';
+  // Where the script may put its copy, in order of preference.
   const folders = ['/var/tmp', isLocal ? target.folder : posix.dirname(dataDir)];
   const scriptRun = transport
     .exec(READ_DISK, {
       args: [...args, upload ? String(Math.ceil(upload.bytes / 1024)) : '', ...folders],
       async *input() {
-        yield login;
+        yield rootCredentials;
         if (upload) yield* upload.open();
         else if (await isWanted) yield Buffer.from('send\n');
       },
@@ -140,12 +145,13 @@ export async function openDisk(
       fsyncSync(handle);
       closeSync(handle);
     });
+  // Waits for the script's end, and returns its standard error. `@! REASON` is its own error line.
   const finish = async (): Promise<string[]> => {
     const { code, stderr } = await scriptRun;
     const lines = splitLines(stderr);
     if (code === 0) return lines;
     if (code === NO_DATA) throw new NoDataError('unsupported', t`it has no data`);
-    const reason = lines.findLast((line) => line.startsWith('@! '))?.slice(3) ?? t`the check ended early`;
+    const reason = lines.findLast((line) => line.startsWith('@! '))?.slice('@! '.length) ?? t`the check ended early`;
     if (code === NO_SPACE) throw new NoSpaceError('unsupported', reason);
     const evidence = lines.filter((line) => !line.startsWith('@')).slice(-3);
     throw new WizardError('unsupported', reason, { evidence });
@@ -168,6 +174,7 @@ export async function openDisk(
         const logProblem = findLogProblem(lines);
         // Without the log, the script sends a bare database. Its SHA-256 at the end makes it a snapshot.
         if (logProblem !== undefined) await appendFile(path, hash.digest());
+        // The script prints `@hash …`, and the parser expects the line without the "@".
         const hashes = lines.flatMap((line) => parseHash(line.slice(1)));
         const { bytes, checksum, ...content } = await inspectSnapshotFile(path);
         return { copy: { path, bytes, checksum }, content, hashes, logProblem };

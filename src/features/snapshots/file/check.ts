@@ -16,6 +16,7 @@ import CHECK_HOST_SNAPSHOT from './check-host-snapshot.sh';
 import { readFileParts } from './read.ts';
 import { CHECK_SNAPSHOT } from './snapshot-check.ts';
 
+/** A machine on which the test restore may run: this computer, or a host. */
 export interface CheckPlace {
   transport: Transport;
   /** Folders in which the temporary member may keep its data, the preferred one first. */
@@ -56,7 +57,7 @@ const CHECK_MS = 3 * 60 * 60_000;
 
 /**
  * Uses the first machine that has etcd's tools of the same minor version, and enough free space.
- * @returns a sentence for each place that could not be used, if none could
+ * @returns a sentence for each machine that could not be used, if none could
  * @throws WizardError `proof` if etcd cannot restore the file
  */
 export async function checkSnapshot(places: readonly CheckPlace[], options: CheckOptions): Promise<Check | string[]> {
@@ -142,11 +143,11 @@ export async function restoreAside(place: CheckPlace, options: CheckOptions): Pr
   // Revision 0 asks for the latest one.
   const revisions = [...new Set([...hashes.map((each) => each.revision), revision, 0])];
   const isOnHost = 'hostPath' in source;
-  const login = await createRootLogin();
+  const rootCredentials = await createRootLogin();
   const { code, stdout, stderr } = await transport.exec(isOnHost ? CHECK_HOST_SNAPSHOT : CHECK_SNAPSHOT, {
     args: [...(isOnHost ? [source.hostPath] : []), folder, dataDir, ...revisions.map(String)],
     async *input() {
-      yield login;
+      yield rootCredentials;
       if (isOnHost) return;
       yield* 'path' in source ? readFileParts(source.path, onSent) : source.open(onSent);
     },
@@ -162,7 +163,8 @@ export async function restoreAside(place: CheckPlace, options: CheckOptions): Pr
     if (first) return [first, ...others];
     throw new WizardError('unsupported', t`the restored member did not report a checksum.`, { evidence });
   }
-  const reason = lines.find((line) => line.startsWith('@! '))?.slice(3) ?? t`the check ended early`;
+  // The script reports a failure as `@! REASON`.
+  const reason = lines.find((line) => line.startsWith('@! '))?.slice('@! '.length) ?? t`the check ended early`;
   // A full disk says nothing about the snapshot, so another machine may still verify it.
   if (/no space left|quota exceeded/i.test(evidence.join(' ')))
     throw new WizardError(
@@ -177,7 +179,7 @@ export async function restoreAside(place: CheckPlace, options: CheckOptions): Pr
   });
 }
 
-/** `hash REVISION [{"HashKV":{…}}]`, as `etcdctl endpoint hashkv -w json` prints it. */
+/** Parses `hash REVISION [{"HashKV":{…}}]`, as `etcdctl endpoint hashkv -w json` prints it. */
 export function parseHash(line: string): KeysHash[] {
   const [, askedRevision, json] = /^hash (\d+) (.*)$/.exec(line) ?? [];
   if (askedRevision === undefined || json === undefined) return [];
@@ -187,8 +189,10 @@ export function parseHash(line: string): KeysHash[] {
     ];
     return [
       {
+        // Revision 0 stands for the latest one, which the header names.
         revision: Number(askedRevision) || HashKV.header.revision,
         hash: HashKV.hash,
+        // etcd reports -1 if it has never compacted.
         compacted: Math.max(0, HashKV.compact_revision ?? 0),
       },
     ];

@@ -24,7 +24,7 @@ export interface Copy {
   /** A hidden file in the folder. */
   path: string;
   bytes: number;
-  /** Of the whole file, as `sha256sum` prints it. */
+  /** The SHA-256 of the whole file, as `sha256sum` prints it. */
   checksum: string;
 }
 
@@ -34,7 +34,7 @@ export interface Taken {
   content: SnapshotContent;
   /** Checksums of the source's data, to compare a restored member with. */
   hashes: KeysHash[];
-  /** Why the member's log was unusable, if it comes from the database alone. */
+  /** Why the member's log was unusable, if the snapshot was made from its database alone. */
   logProblem?: string | undefined;
 }
 
@@ -92,7 +92,7 @@ export async function copySnapshot(client: EndpointClient, options: CopyOptions)
   }
 }
 
-/** A hidden file that a later run removes if this one is killed. @throws WizardError `state` */
+/** Chooses the path of a hidden file, which a later run removes if this run is killed. @throws WizardError `state` */
 export async function chooseCopyPath(target: Target): Promise<string> {
   await prepareFolder(target);
   return join(target.folder, `${UNFINISHED_PREFIX}${process.pid}.${randomBytes(4).toString('hex')}`);
@@ -130,10 +130,14 @@ async function prepareFolder(target: Target): Promise<void> {
   }
 }
 
-const createFullError = ({ folder, folderOption, expectedBytes }: Target, free = '', cause?: unknown): WizardError =>
+const createFullError = (
+  { folder, folderOption, expectedBytes }: Target,
+  freeSpaceClause = '',
+  cause?: unknown,
+): WizardError =>
   new WizardError(
     'state',
-    t`Not enough disk space: the snapshot needs ${formatBytes(expectedBytes)} in ${folder}${free}.`,
+    t`Not enough disk space: the snapshot needs ${formatBytes(expectedBytes)} in ${folder}${freeSpaceClause}.`,
     {
       why: t`Nothing was saved.`,
       next: [t`Free up space, or use ${folderOption} to choose a folder on another disk.`],

@@ -10,7 +10,9 @@ const DOWNLOAD_MS = 12 * 3600_000;
 
 /**
  * The file gets its name only once it is complete.
- * @param receive runs the command with these options, and returns whether to keep the file
+ * @param receive runs the command with the given options, and returns whether to keep the file. Once the command has
+ *   ended, `getChecksum` gives the SHA-256 of its output.
+ * @returns whether the file was kept
  * @throws WizardError `state` if the file cannot be written
  */
 export async function download(

@@ -2,8 +2,8 @@
  * Tells a cluster's own data from another cluster's, by the member IDs in it. Member names do not count, because a rebuilt
  * cluster has the same ones.
  *
- * Guard: the data is this cluster's. The restore of a snapshot or of a copied data directory passes `assertOwnData`. A rescue,
- * and the recording of a snapshot's member IDs, pass `isOfOtherCluster`.
+ * Guard: the data is this cluster's. The restore of a snapshot or of a copied data directory calls `assertOwnData`. A rescue,
+ * and the recording of a snapshot's member IDs, call `isOfOtherCluster`.
  */
 
 import { WizardError } from '../../../base/errors.ts';
@@ -33,20 +33,21 @@ export const getToken = (profile: Profile, { resolved }: ControllerState): strin
   profile.etcd.token ?? resolved?.token;
 
 /** Whether a member of the data has an ID that this computer has recorded, or that follows from the cluster token. */
-const isRecorded = ({ members }: Content, profile: Profile, known: ControllerState): boolean =>
-  hasKnownMember(members, { ids: known.memberIds ?? [], token: getToken(profile, known) });
+const isRecorded = ({ members }: Content, profile: Profile, records: ControllerState): boolean =>
+  hasKnownMember(members, { ids: records.memberIds ?? [], token: getToken(profile, records) });
 
 /** Checks data from a member's own host. A computer that has never recorded the member IDs cannot tell, and trusts the host. */
-export const isOfOtherCluster = (content: Content, profile: Profile, known: ControllerState): boolean =>
-  (known.memberIds ?? []).length > 0 && !isRecorded(content, profile, known);
+export const isOfOtherCluster = (content: Content, profile: Profile, records: ControllerState): boolean =>
+  (records.memberIds ?? []).length > 0 && !isRecorded(content, profile, records);
 
 /**
  * Checks a file that the user names.
  * @throws WizardError `bad-input` if it is another cluster's
  */
 export async function assertOwnData(content: Content, { profile, state, path, command }: DataFile): Promise<void> {
-  const known = await state.read();
-  if (known.bootstrappedAt === undefined || isRecorded(content, profile, known)) return;
+  const records = await state.read();
+  // A cluster that has never been set up has no IDs to compare with, and accepts any snapshot.
+  if (records.bootstrappedAt === undefined || isRecorded(content, profile, records)) return;
   // Older state folders have no member IDs, so the running cluster is asked for them.
   const { members } = content;
   const liveCluster = await askCluster(profile, state, (client) => client.members());

@@ -66,7 +66,7 @@ const createError = (path: string, why: string | undefined, cause?: unknown): Wi
     cause,
   });
 
-/** @returns a WizardError `bad-input` */
+/** Turns an error from reading the file into a WizardError `bad-input`. A WizardError is returned as it is. */
 export function explainSnapshotError(path: string, thrown: unknown): WizardError {
   if (thrown instanceof WizardError) return thrown;
   const why = thrown instanceof BoltError ? thrown.message : explainFileError(thrown).why;

@@ -55,6 +55,7 @@ export interface SavedSnapshot extends Pick<Taken, 'logProblem'> {
   /** The snapshot has all changes that were acknowledged before this moment. */
   at: Date;
   members: SnapshotContent['members'];
+  /** The member from which the snapshot was taken. */
   member: string;
   /** Without a quorum other members may know of later changes. */
   hasQuorum: boolean;
@@ -73,6 +74,7 @@ const SEND_SHARE = 0.3;
 /** @throws WizardError */
 export async function saveSnapshot(options: SaveOptions): Promise<SavedSnapshot> {
   const { profile, credentials, plain, transports, folder, folderOption, emit, signal } = options;
+  // Without a client certificate, no member is asked, and only the disks are read.
   const target = credentials && { members: listMembers(profile), credentials, plain, transports };
   const { members } = target ? await sampleCluster(target) : { members: [] };
   const at = new Date();
@@ -83,10 +85,10 @@ export async function saveSnapshot(options: SaveOptions): Promise<SavedSnapshot>
     members,
     report,
   );
-  const place = { folder, folderOption, expectedBytes: taken.copy.bytes };
+  const destination = { folder, folderOption, expectedBytes: taken.copy.bytes };
   const { copy, content, hashes, logProblem } = taken;
   try {
-    const check = await checkSnapshot(listPlaces(options, members, name), {
+    const check = await checkSnapshot(listTestMachines(options, members, name), {
       source: { path: copy.path },
       bytes: copy.bytes,
       version,
@@ -100,9 +102,10 @@ export async function saveSnapshot(options: SaveOptions): Promise<SavedSnapshot>
           COPY_SHARE + share * SEND_SHARE,
         ),
     });
+    // An array holds the reasons why no machine could run the test. The snapshot is then kept unverified.
     if (!Array.isArray(check) && check.result === 'different') throw createDifferenceError(options, name);
     const fileName = formatSnapshotName(profile.name, at, content.revision, copy.checksum);
-    const file = await publishCopy(copy, fileName, place);
+    const file = await publishCopy(copy, fileName, destination);
     const { bytes, checksum } = copy;
     const { revision, members: snapshotMembers } = content;
     const source = { member: name, hasQuorum, isFromDisk, logProblem, unread };
@@ -154,9 +157,10 @@ async function takeFromBest(
     if (disk !== undefined && disk.revision > (fromMember?.content.revision ?? -1))
       best = { ...(await disk.save()), name: disk.host, version: disk.version, hasQuorum: false, isFromDisk: true };
     else await disk?.close();
-    if (best === undefined) throw createSilentError(options, members, unread);
+    if (best === undefined) throw createNoAnswerError(options, members, unread);
     return { ...best, unread: unread.filter(({ problem }) => problem !== 'no-data').map(({ reason }) => reason) };
   } finally {
+    // The member's snapshot is deleted if a disk had newer data, or if the run was interrupted.
     if (fromMember && (best !== fromMember || options.signal.aborted)) await rm(fromMember.copy.path, { force: true });
   }
 }
@@ -203,7 +207,7 @@ async function copyWithHashes(client: EndpointClient, options: Parameters<typeof
  * The machines to try for the test restore. This computer comes first, because it needs no second transfer. The leader's host
  * comes last.
  */
-function listPlaces(
+function listTestMachines(
   { profile, transports, folder }: SaveOptions,
   members: readonly MemberHealth[],
   source: string,
@@ -226,15 +230,15 @@ function listPlaces(
  * a change.
  */
 function createReporter(emit: Emit) {
-  let last = '';
+  let lastKey = '';
   return (host: string, reason: string, share: number) => {
-    const step = `${host} ${reason.replace(/^\d.*? of/, 'of')} ${Math.floor(share * 20)}`;
-    if (step !== last) emit({ type: 'waiting', host, reason, share });
-    last = step;
+    const progressKey = `${host} ${reason.replace(/^\d.*? of/, 'of')} ${Math.floor(share * 20)}`;
+    if (progressKey !== lastKey) emit({ type: 'waiting', host, reason, share });
+    lastKey = progressKey;
   };
 }
 
-function createSilentError(
+function createNoAnswerError(
   { profile, profileName, transports }: SaveOptions,
   members: readonly MemberHealth[],
   unread: readonly UnreadDisk[],

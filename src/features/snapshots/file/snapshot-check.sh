@@ -8,6 +8,9 @@ set -u
 umask 077
 LC_ALL=C; export LC_ALL
 . ../../../hosts/scripts/find-tools.sh
+## `member` is the process ID of the temporary etcd. `certificate` and `key` come from read-login.sh.
+## find-tools.sh provides `plain` (run with a clean environment), `give` (hand files to the account that runs the
+## programs) and `free` (free kB). A failure prints `@! REASON`, and exits with 70.
 root=$1 data=$2 work=.etcd-wizard-check.$$ member=; shift 2
 clean() {
   [ -z "$member" ] || { kill -KILL "$member"; wait "$member"; } 2>/dev/null
@@ -23,6 +26,7 @@ fail() {
 . ../../../hosts/scripts/enter.sh
 enter "$root"
 # Leftovers of a power cut.
+## A work folder's name ends with the ID of its process. It is removed if that process is gone.
 for left in ./.etcd-wizard-check.*; do
   if [ -d "$left" ] && [ ! -h "$left" ] && [ ! -d "/proc/${left##*.}" ]; then rm -rf -- "$left"; fi
 done
@@ -32,6 +36,7 @@ trap 'exit 143' HUP INT TERM PIPE
 find_tools "$data" || fail "$missing"
 mkdir box && cat >box/file.db 2>log && printf '%s\n' "$certificate" >box/root.pem &&
   printf '%s\n' "$key" >box/root-key.pem && give box || fail 'the snapshot could not be stored there'
+## `idle` is a command prefix for the lowest priority, so that the real member is not slowed down.
 idle='nice -n 19'
 ! command -v ionice >/dev/null || idle="$idle ionice -c 3"
 # Only the programs work in this folder.

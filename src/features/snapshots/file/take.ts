@@ -8,7 +8,7 @@ import { getToken, isOfOtherCluster } from './own-data.ts';
 import { type SavedSnapshot, type SaveOptions, saveSnapshot } from './save.ts';
 
 type SnapshotRun = Pick<ConvergeOptions, 'profile' | 'profileName' | 'state' | 'emit' | 'signal'>;
-type Place = Pick<SaveOptions, 'folder' | 'folderOption'>;
+type Destination = Pick<SaveOptions, 'folder' | 'folderOption'>;
 
 /**
  * Saves a snapshot into a folder, records its member IDs, and reports the file.
@@ -17,9 +17,9 @@ type Place = Pick<SaveOptions, 'folder' | 'folderOption'>;
 export async function takeSnapshot(
   run: SnapshotRun,
   transports: ReadonlyMap<string, Transport>,
-  place: Place,
+  destination: Destination,
 ): Promise<SavedSnapshot> {
-  const saved = await captureSnapshot(run, transports, place);
+  const saved = await captureSnapshot(run, transports, destination);
   await recordSnapshot(run, saved);
   return saved;
 }
@@ -28,15 +28,16 @@ export async function takeSnapshot(
 export async function captureSnapshot(
   run: SnapshotRun,
   transports: ReadonlyMap<string, Transport>,
-  place: Place,
+  destination: Destination,
 ): Promise<SavedSnapshot> {
   const { profile, state } = run;
+  // `plain`: the members serve clients without TLS.
   const { credentials, plain = false } = (await readMemberAccess(profile, state)) ?? {};
-  // A cluster that is set up can be saved from its disks without a client certificate. For any other, the missing certificate is
-  // the error.
+  // A cluster that is set up can be saved from its disks without a client certificate. For a cluster that is not set up,
+  // `requireMemberAccess` throws if the certificate is missing.
   const known = await state.read();
   if (known.bootstrappedAt === undefined) await requireMemberAccess(profile, state);
-  return saveSnapshot({ ...run, credentials, plain, token: getToken(profile, known), ...place, transports });
+  return saveSnapshot({ ...run, credentials, plain, token: getToken(profile, known), ...destination, transports });
 }
 
 /** Records the snapshot's member IDs as this cluster's, and emits the `snapshot` event. */
@@ -56,6 +57,7 @@ export async function recordSnapshot(
     at: saved.at.toISOString(),
     bytes: saved.bytes,
     sha256: saved.checksum,
+    // An array holds the reasons why no test restore could run.
     verified: !Array.isArray(saved.check) && saved.check.result === 'equal',
     fromDisk: saved.isFromDisk,
     hasQuorum: saved.hasQuorum,

@@ -10,7 +10,7 @@ import type { NamedTarget } from '../../../runner/saved-target.ts';
 
 /**
  * Runs `ask` on one member after another, until it succeeds.
- * @param change set for writes, which are repeated until etcd has answered
+ * @param change the retry options of a write, which is repeated for a while if etcd does not answer; absent for a read
  * @throws WizardError `quorum`
  */
 export async function askCluster<T>(

@@ -35,18 +35,22 @@ export interface ChosenKey {
 export type KeysClient = Pick<KeyClient, 'read' | 'readRange' | 'replace' | 'put' | 'hasLease'>;
 
 /**
- * @param show the command that lists the snapshot's keys
+ * @param showCommand the command that lists the snapshot's keys
  * @returns the selected names, sorted
  * @throws WizardError `bad-input` for a key or prefix that the snapshot does not have
  */
-export function chooseNames({ table }: Pick<KeySource, 'table'>, { keys, prefixes }: Choice, show: string): string[] {
+export function chooseNames(
+  { table }: Pick<KeySource, 'table'>,
+  { keys, prefixes }: Choice,
+  showCommand: string,
+): string[] {
   const missing = [
     ...keys.filter((key) => !table.has(key)),
     ...prefixes.filter((prefix) => ![...table.keys()].some((name) => name.startsWith(prefix))),
   ];
   if (missing[0] !== undefined)
     throw new WizardError('bad-input', t`The snapshot has no key "${formatKey(missing[0])}".`, {
-      next: [t`List the available keys:`, show],
+      next: [t`List the available keys:`, showCommand],
     });
   const names = new Set(keys);
   for (const name of table.keys()) if (prefixes.some((prefix) => name.startsWith(prefix))) names.add(name);
@@ -65,11 +69,12 @@ export async function inspectKeys(
   { onlyDeleted, withoutLease }: Choice,
   { emit, signal }: Pick<RunContext, 'emit' | 'signal'>,
 ): Promise<ChosenKey[]> {
-  const leases = new Map<string, Promise<boolean>>();
+  const existsByLease = new Map<string, Promise<boolean>>();
   const hasLeaseEnded = async (lease: string): Promise<boolean> => {
-    if (lease === '0' || withoutLease) return false;
-    const exists = leases.get(lease) ?? client.hasLease(lease);
-    leases.set(lease, exists);
+    const hasNoLease = lease === '0';
+    if (hasNoLease || withoutLease) return false;
+    const exists = existsByLease.get(lease) ?? client.hasLease(lease);
+    existsByLease.set(lease, exists);
     return !(await exists);
   };
   const chosen: ChosenKey[] = [];
@@ -79,11 +84,11 @@ export async function inspectKeys(
     names.map((name) => ({ name })),
     source.table,
   )) {
-    const present = await unlessAborted(readPresent(client, page), signal);
+    const clusterValues = await unlessAborted(readPresent(client, page), signal);
     const inspected: ChosenKey[] = [];
     await forEachAtOnce(page, signal, async ({ name }) => {
       const stored = await source.read(name);
-      const current = present.get(name);
+      const current = clusterValues.get(name);
       const state = compareValues(stored, current);
       if (onlyDeleted && state === 'changed') return;
       const object = parseObject(stored.value);

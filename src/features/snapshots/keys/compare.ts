@@ -25,7 +25,7 @@ const SAMPLE_SIZE = 64;
 /**
  * Reads the names of all keys, but few values: a key with the same revision is the same, as long as the cluster went on from this
  * snapshot's history.
- * @param prefix with which the snapshot was opened
+ * @param prefix the key prefix with which the snapshot was opened
  * @throws EndpointError; WizardError; the signal's reason
  */
 export async function compareKeys(
@@ -36,6 +36,7 @@ export async function compareKeys(
 ): Promise<Comparison> {
   const { table } = snapshot;
   const changes = new Map<string, Change>();
+  // The snapshot's keys that the cluster has not listed so far. Those that remain were deleted.
   const unlistedKeys = new Set(table.keys());
   const sameRevision: string[] = [];
   const otherRevision: string[] = [];
@@ -46,7 +47,8 @@ export async function compareKeys(
     const page: Awaited<ReturnType<Client['listKeys']>> = await client.listKeys(from, PAGE_KEYS, range.end);
     for (const { key, revision } of page.keys) {
       const name = key.toString('latin1');
-      if (!unlistedKeys.delete(name)) added += 1;
+      const isInSnapshot = unlistedKeys.delete(name);
+      if (!isInSnapshot) added += 1;
       else if (table.get(name)?.revision === revision) sameRevision.push(name);
       else otherRevision.push(name);
     }

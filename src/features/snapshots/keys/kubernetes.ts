@@ -30,9 +30,11 @@ export function parseObject(value: Buffer): KubernetesObject | undefined {
 
 /** The fields of ObjectMeta and OwnerReference are those of pkg/apis/meta/v1/generated.proto. */
 function readProtobuf(bytes: Buffer): KubernetesObject | undefined {
-  const unknown = new Message(bytes);
-  const [meta] = new Message(unknown.bytes(2)).messages(1);
-  const kind = unknown.messages(1)[0]?.text(2) ?? '';
+  // The numbers are protobuf field numbers. runtime.Unknown has the TypeMeta in field 1, whose field 2 is the kind, and
+  // the object in field 2, whose field 1 is its ObjectMeta.
+  const envelope = new Message(bytes);
+  const [meta] = new Message(envelope.bytes(2)).messages(1);
+  const kind = envelope.messages(1)[0]?.text(2) ?? '';
   if (meta === undefined || kind === '') return undefined;
   return {
     kind,

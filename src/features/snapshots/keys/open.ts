@@ -25,7 +25,8 @@ export async function openKeys(
   { prefix = '', isVerified = false, signal }: OpenOptions,
 ): Promise<{ source: KeySource; revision?: number }> {
   if (await isJsonFile(path)) return { source: await readReplacedValues(path, prefix) };
-  const { revision } = await unlessAborted((isVerified ? inspectSnapshotFile : readSnapshotFile)(path), signal);
+  const readSnapshot = isVerified ? inspectSnapshotFile : readSnapshotFile;
+  const { revision } = await unlessAborted(readSnapshot(path), signal);
   return { source: await SnapshotKeys.open(path, prefix, signal), revision };
 }
 

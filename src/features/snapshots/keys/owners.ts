@@ -26,7 +26,7 @@ interface Reference {
   uid?: string;
 }
 
-/** A reference, with the restored keys that make it. */
+/** A reference, with the restored keys whose objects have it. */
 interface Dependency {
   reference: Reference;
   dependents: ChosenKey[];
@@ -110,6 +110,7 @@ async function findDeletedOwners(
     const matches = (byName.get(object.name) ?? []).filter(({ reference }) => refersTo(reference, object));
     if (matches.length === 0) continue;
     const current = parseObject((await client.read(toBytes(key)))?.value ?? Buffer.alloc(0));
+    // An object that was created again under the same name has another uid, and is not the owner.
     const unmet = matches.filter(({ reference }) => current === undefined || !refersTo(reference, current));
     for (const dependency of unmet) deletedOwners.set(dependency, { key, object });
   }
@@ -123,6 +124,7 @@ async function findDeletedOwners(
 export function arrangeByOwner(chosen: readonly ChosenKey[]): ChosenKey[][] {
   const byUid = new Map(chosen.flatMap((key) => (key.object ? [[key.object.uid, key]] : [])));
   const depths = new Map<ChosenKey, number>();
+  // Depth 0 is written first: plain keys, and the kinds that other objects need without naming them as owners.
   const getDepth = (key: ChosenKey): number => {
     const { object } = key;
     if (object === undefined || [NAMESPACE, 'CustomResourceDefinition'].includes(object.kind)) return 0;
@@ -142,5 +144,6 @@ export function arrangeByOwner(chosen: readonly ChosenKey[]): ChosenKey[][] {
     group.push(key);
     groups[depth] = group;
   }
+  // Depths without keys are holes in the array.
   return groups.filter(Boolean);
 }

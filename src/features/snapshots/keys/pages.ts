@@ -39,6 +39,7 @@ export async function readPresent(
   keys: readonly { name: string }[],
 ): Promise<Map<string, PresentKey>> {
   const wanted = new Set(keys.map(({ name }) => name));
+  // A range's end is exclusive, and "\0" gives the first possible key after the last one.
   const end = toBytes(`${keys.at(-1)?.name}\0`);
   const present = new Map<string, PresentKey>();
   let limit = keys.length;
@@ -52,7 +53,8 @@ export async function readPresent(
       }
       nextKey = page.hasMore ? keys.find(({ name }) => name > lastName) : undefined;
     } catch (thrown) {
-      // The cluster's values may be much larger than the snapshot's.
+      // The cluster's values may be much larger than the snapshot's, so a response that is too large is retried with
+      // fewer keys.
       if (!(thrown instanceof EndpointError) || thrown.code !== 'ERR_TOO_LARGE' || limit === 1) throw thrown;
       limit = Math.ceil(limit / 10);
     }
@@ -86,11 +88,11 @@ const PROGRESS = {
  * page.
  */
 export function trackProgress(emit: Emit, step: keyof typeof PROGRESS, total: number): (done: number) => void {
-  let reported = 0;
+  let reportedTwentieths = 0;
   return (done) => {
     const twentieths = Math.floor((20 * done) / total);
-    if (total <= PAGE_KEYS || twentieths === reported) return;
-    reported = twentieths;
+    if (total <= PAGE_KEYS || twentieths === reportedTwentieths) return;
+    reportedTwentieths = twentieths;
     emit({ type: 'waiting', host: 'controller', reason: PROGRESS[step](done, total), share: done / total });
   };
 }

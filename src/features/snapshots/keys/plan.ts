@@ -13,6 +13,7 @@ import type { MissingOwner } from './owners.ts';
 export interface KeysPlanInput {
   cluster: string;
   chosen: readonly ChosenKey[];
+  /** Kubernetes owners and namespaces that the restored objects need, and that the cluster no longer has. */
   owners: readonly MissingOwner[];
   /** The file in which the overwritten values are saved. */
   replacedFile: string;
@@ -31,7 +32,7 @@ export function planKeys({ cluster, chosen, owners, replacedFile, skipped = [] }
   const selectByState = (state: ChosenKey['state']) => chosen.filter((key) => key.state === state);
   const deleted = selectByState('deleted');
   const changed = selectByState('changed');
-  const ended = selectByState('ended');
+  const leaseExpired = selectByState('ended');
   const written = [...deleted, ...changed];
   const reasons = [
     ...(deleted.length > 0 ? [t`${deleted.length} no longer in the cluster: ${describeSome(deleted)}.`] : []),
@@ -40,12 +41,15 @@ export function planKeys({ cluster, chosen, owners, replacedFile, skipped = [] }
   return {
     cluster,
     state: 'running',
+    // Every plan has this field, but this one sets up no members.
     resolved: { token: '', versions: {} },
     findings: flattenFindings([
       skipped.length > 0 && describeSkipped(skipped),
       changed.length > 0 && warnOfOverwriting(changed, replacedFile),
-      written.length > 0 && [warnOfOwners(owners), explainKubernetes(written), explainLeases(ended)],
+      written.length > 0 && [warnOfOwners(owners), explainKubernetes(written), explainLeases(leaseExpired)],
     ]),
+    // `mend` is the kind of a general step, and `controller` is this computer. writer.ts recognizes the steps by their
+    // IDs.
     actions: [
       ...(changed.length === 0
         ? []

@@ -14,7 +14,8 @@ const VALUE_BYTES = 512;
 export const isProgramKey = (name: string): boolean => PROGRAM_DATA.some(({ keys }) => keys.test(name));
 
 /**
- * @returns `stale`: the keys whose old values would harm their program, so they are never restored
+ * @returns `keys`: the start of each value, by key; `stale`: the keys whose old values would harm their program, so
+ * they are never restored
  * @throws WizardError `bad-input` for a damaged file
  */
 export async function readProgramKeys(source: KeySource): Promise<{ keys: ProgramKeys; stale: string[] }> {

@@ -65,14 +65,15 @@ export async function readReplacedValues(path: string, prefix: string): Promise<
     return { name, value: Buffer.from(value, 'base64'), revision: Number(revision), lease: String(lease) };
   };
   try {
-    let place = 0;
+    let offset = 0;
     for await (const line of createInterface({ input: createReadStream(path, 'latin1') })) {
       const { name, value, revision } = parse(line);
       if (name.startsWith(prefix)) {
-        table.set(name, { revision, bytes: name.length + value.length, place });
+        table.set(name, { revision, bytes: name.length + value.length, place: offset });
         lineLengths.set(name, line.length);
       }
-      place += line.length + 1;
+      // In latin1, a character is one byte. The 1 is the line break.
+      offset += line.length + 1;
     }
     const handle = await open(path, 'r');
     return {

@@ -28,6 +28,7 @@ export async function readKeysPlan(
   run: Pick<RunContext, 'emit' | 'signal'>,
 ): Promise<{ plan: Plan; written: ChosenKey[] }> {
   const selectedNames = chooseNames(source, choice, commands.show);
+  // Some old values would harm their program, such as Patroni's leader key, and are never restored.
   const staleNames = new Set((await readProgramKeys(source)).stale);
   const names = selectedNames.filter((name) => !staleNames.has(name));
   const skipped = selectedNames.filter((name) => staleNames.has(name));
@@ -38,12 +39,14 @@ export async function readKeysPlan(
   return ask(async (client) => {
     const chosen = await inspectKeys(source, client, names, choice, run);
     const written = chosen.filter(({ state }) => state === 'deleted' || state === 'changed');
+    // `ended`: the key's lease has expired, so it is not restored.
     const keysAfterRun = chosen.filter(({ state }) => state !== 'ended');
     const owners = written.length > 0 ? await findMissingOwners(source, client, keysAfterRun, run.signal) : [];
     return { plan: planKeys({ cluster, chosen, owners, replacedFile, skipped }), written };
   });
 }
 
+/** The summary of a run that has no keys to write. */
 export const describeNothing = ({ cluster }: Pick<KeysRequest, 'cluster'>, { findings }: Plan): string[] => {
   if (findings.length === 0) return [t`These keys in ${cluster} already match the snapshot.`];
   return [t`Nothing was changed.`, ...findings.map(({ what, why }) => `${what} ${why}`)];

@@ -73,7 +73,7 @@ export async function runRestoreKeys(
   });
 }
 
-/** For the app. @throws WizardError */
+/** Runs `restore-keys` for the app, with a file that is on this computer. @throws WizardError */
 export const restoreKeysSaved = (
   io: CommandIo,
   name: string,
@@ -87,7 +87,7 @@ const restoreTracked = (io: CommandIo, request: KeysRequest, run: RunContext): P
   new ClusterState(io.paths.state, request.cluster).operations.track(
     { kind: 'keys', command: request.commands.again },
     run,
-    (by) => restoreKeys(request, by),
+    (trackedRun) => restoreKeys(request, trackedRun),
   );
 
 /** Opens the file and the connection to the cluster, runs `work`, and closes both. */
@@ -108,9 +108,10 @@ async function withKeys<T>(
   };
   const { source } = await openKeys(path, { isVerified: true, signal: io.signal });
   const time = new Date().toISOString().replace(/[-:]|\.\d+/g, '');
+  // The values that the run overwrites are saved here, so that it can be undone.
   const replacedFile = join(new ClusterState(io.paths.state, profile.name).folder, 'replaced-keys', `${time}.json`);
-  const formatCommand = (from: string, ...words: string[]) =>
-    quoteAll(['etcd-wizard', 'snapshot', 'restore-keys', reference, from, ...words]);
+  const formatCommand = (from: string, ...flags: string[]) =>
+    quoteAll(['etcd-wizard', 'snapshot', 'restore-keys', reference, from, ...flags]);
   const commands = {
     show: quoteAll(['etcd-wizard', 'snapshot', 'show', path]),
     again: formatCommand(

@@ -27,7 +27,7 @@ type KeyFilter = string | ((name: string) => boolean);
 type OnName = (name: string, position: number) => void;
 
 const BUCKET = 'key';
-/** Each key takes about 200 bytes of memory. */
+/** The limit of the index. Each key takes about 200 bytes of memory. */
 const MOST_KEYS = 5_000_000;
 /**
  * etcd stores each version of a key under its revision: 8 bytes, "_", and 8 bytes for the position in the transaction. A
@@ -73,9 +73,9 @@ export class SnapshotKeys implements KeySource {
   }
 
   async read(name: string): Promise<StoredValue> {
-    const { place = 0, bytes = 0 } = this.table.get(name) ?? {};
+    const { place: offset = 0, bytes = 0 } = this.table.get(name) ?? {};
     try {
-      const fields = parseEntry(this.#readAt(place, bytes));
+      const fields = parseEntry(this.#readAt(offset, bytes));
       // Fields 5 and 6 of etcd's KeyValue are the value and the lease.
       return { value: fields.bytes(5), lease: fields.id(6) };
     } catch (thrown) {
@@ -115,14 +115,14 @@ async function readTable(file: BoltFile, wanted: KeyFilter, onName?: OnName): Pr
   const isWanted = typeof wanted === 'string' ? (name: string) => name.startsWith(wanted) : wanted;
   const table = new Map<string, StoredKey>();
   const deletedNames: string[] = [];
-  const addRevision = (name: string, revisionKey: Buffer, bytes: number, place: number) => {
+  const addRevision = (name: string, revisionKey: Buffer, bytes: number, offset: number) => {
     const revision = Number(revisionKey.readBigUInt64BE(0));
     const latest = table.get(name);
     if (latest !== undefined && latest.revision >= revision) return;
     // A deletion stays in the table with a size of 0 until the end, because the key may be created again.
     const isDeletion = revisionKey.length > REVISION_BYTES;
     if (isDeletion) deletedNames.push(name);
-    table.set(name, { revision, bytes: isDeletion ? 0 : bytes, place });
+    table.set(name, { revision, bytes: isDeletion ? 0 : bytes, place: offset });
     if (table.size > MOST_KEYS)
       throw new WizardError('unsupported', t`There are more than ${MOST_KEYS} keys.`, {
         next: [t`Specify a prefix for the keys you need.`],
@@ -149,6 +149,7 @@ async function readTable(file: BoltFile, wanted: KeyFilter, onName?: OnName): Pr
  */
 function readName(value: Buffer): string {
   const [tag, length = 0] = value;
+  // In protobuf, 0x0a begins field 1 with a length, and a length below 0x80 takes one byte.
   if (tag === 0x0a && length < 0x80 && value.length >= 2 + length) return value.toString('latin1', 2, 2 + length);
   return parseEntry(value).bytes(1).toString('latin1');
 }

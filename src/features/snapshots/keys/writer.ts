@@ -34,7 +34,7 @@ export interface KeysRequest {
 type Write = Replacement & { name: string };
 
 const TOO_LARGE = /too large|larger than max/;
-/** Refusals of a whole transaction that may not apply to each half of it. */
+/** Errors with which etcd refuses a whole transaction, although a part of it may succeed. */
 const DIVISIBLE = /too many operations|lease not found/;
 
 export class KeysWriter {
@@ -54,6 +54,7 @@ export class KeysWriter {
   async carryOut({ actions }: Plan): Promise<void> {
     for (const action of actions)
       await performAction(action, this.#run, async () => {
+        // plan.ts plans two actions: `keep` saves the current values, and `write` restores the keys.
         if (action.id === 'keep') await this.#request.ask((client) => this.#saveCurrentValues(client));
         else await this.#writeAll();
         return undefined;
@@ -126,7 +127,8 @@ export class KeysWriter {
   async #write(client: KeysClient, writes: readonly Write[]): Promise<void> {
     this.#run.signal.throwIfAborted();
     try {
-      const results = await client.replace(writes).catch((thrown: unknown) => {
+      const succeeded = await client.replace(writes).catch((thrown: unknown) => {
+        // Only a single value that is too large is tried without a transaction.
         const [only, other] = writes;
         if (only === undefined || other !== undefined || !TOO_LARGE.test(String(thrown))) throw thrown;
         return putLargeValue(client, only);
@@ -134,14 +136,15 @@ export class KeysWriter {
       // A key may have the value already because the answer to an earlier attempt was lost.
       const present = await readPresent(
         client,
-        writes.filter((_, index) => !results[index]),
+        writes.filter((_, index) => !succeeded[index]),
       );
       for (const [index, write] of writes.entries()) {
-        const now = present.get(write.name);
-        if (results[index] || (now && isSame(write, now))) this.#written.add(write.name);
+        const current = present.get(write.name);
+        if (succeeded[index] || (current && isSame(write, current))) this.#written.add(write.name);
         else this.#refused.set(write.name, t`It was changed in the meantime.`);
       }
     } catch (thrown) {
+      // Only etcd's own refusal is handled here. After any other error, `#writeAll` may retry.
       if (!(thrown instanceof EndpointError) || thrown.stage !== 'etcd' || !isRefusal(thrown)) throw thrown;
       if (writes.length > 1 && (TOO_LARGE.test(thrown.message) || DIVISIBLE.test(thrown.message))) {
         const half = Math.ceil(writes.length / 2);

@@ -43,8 +43,11 @@ export function checkRevocations(
   const revokedOnHosts = new Set(cluster.hosts.flatMap(({ layout, facts }) => listRefusedSerials(layout, facts)));
   const serials = added.map(({ serial }) => serial).filter((serial) => !revokedOnHosts.has(serial));
   const { clients, names } = nameCertificates(cluster, serials);
-  const { profile, clientPlaces: places = [] } = cluster.input;
-  const updateCommands = listClientUpdates({ profile, profileArg: cluster.profileArg, places }, clients);
+  const { profile, clientPlaces: installedFiles = [] } = cluster.input;
+  const updateCommands = listClientUpdates(
+    { profile, profileArg: cluster.profileArg, places: installedFiles },
+    clients,
+  );
   return [
     ignored > 0 &&
       warn('snapshot-revocations-ignored', [], {
@@ -77,16 +80,20 @@ function locksOutClients(cluster: ClusterView, added: readonly RevokedCertificat
   return getTrustedCas(cluster, 'client').some((ca) => added.some(({ serial }) => serial === ca.serial));
 }
 
-/** Names come from this computer's certificates, since those in the snapshot may be false. */
+/**
+ * Finds the clients that have these serial numbers, by this computer's certificates, because names in the snapshot may be
+ * false.
+ * @returns `clients`: their common names; `names`: a label for each certificate, to show to the user
+ */
 function nameCertificates({ input }: ClusterView, serials: readonly string[]): Record<'clients' | 'names', string[]> {
-  const owners = new Map(
+  const clientBySerial = new Map(
     input.profile.certificates.clients.map(({ commonName }) => [
       tryInspect(input, input.state.clients[commonName] ?? '')?.serial,
       commonName,
     ]),
   );
-  const clients = serials.flatMap((serial) => owners.get(serial) ?? []);
-  const others = serials.filter((serial) => !owners.has(serial));
+  const clients = serials.flatMap((serial) => clientBySerial.get(serial) ?? []);
+  const others = serials.filter((serial) => !clientBySerial.has(serial));
   const names = [
     ...clients.map((client) => t`client "${client}"`),
     ...others.slice(0, MAX_SHOWN_SERIALS).map((serial) => t`serial number ${serial}`),

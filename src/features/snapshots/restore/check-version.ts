@@ -11,10 +11,11 @@ import { adviseSystemUpgrade, toUpgradeTarget } from '../../../plan/upgrade-comm
 import type { ClusterView } from '../../../plan/view.ts';
 
 /** The first etcd version that refuses data with a newer storage version. Earlier ones ignore it, and leave it in the data. */
-const FIRST_TO_CHECK = '3.6';
+const FIRST_STRICT_VERSION = '3.6';
 
 /**
- * Also checks hosts that already have the snapshot's data, because release 1.0.0 began such restores, which cannot finish.
+ * Also checks hosts on which an interrupted restore has put the data already. etcd-wizard 1.0.0 began restores of
+ * snapshots that were too new, and those cannot finish.
  * @param snapshotVersion the snapshot's storage version
  * @param command runs this restore again
  */
@@ -23,7 +24,7 @@ export function checkStorageVersion(
   snapshotVersion: string | undefined,
   command: string,
 ): Findings {
-  if (snapshotVersion === undefined || compareVersions(snapshotVersion, FIRST_TO_CHECK) <= 0) return [];
+  if (snapshotVersion === undefined || compareVersions(snapshotVersion, FIRST_STRICT_VERSION) <= 0) return [];
   const olderHosts = cluster.hosts.filter(
     ({ version }) => version !== undefined && compareVersions(version, snapshotVersion) < 0,
   );
@@ -35,7 +36,7 @@ export function checkStorageVersion(
     t`Then restore again, which also installs that version:`,
     command,
   ];
-  if (versions.some((version) => compareVersions(version, FIRST_TO_CHECK) >= 0))
+  if (versions.some((version) => compareVersions(version, FIRST_STRICT_VERSION) >= 0))
     return stop(SNAPSHOT_TOO_NEW, olderHosts, {
       what,
       why: t`etcd refuses to start with data from a newer minor version.`,
@@ -43,7 +44,7 @@ export function checkStorageVersion(
     });
   return warn('snapshot-blocks-upgrade', olderHosts, {
     what,
-    why: t`This version can use the data, but a later upgrade to etcd ${FIRST_TO_CHECK} will fail.`,
+    why: t`This version can use the data, but a later upgrade to etcd ${FIRST_STRICT_VERSION} will fail.`,
     remedy,
   });
 }

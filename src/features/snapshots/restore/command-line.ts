@@ -2,6 +2,7 @@ import { formatOwnCommand } from '../../../base/retry.ts';
 
 /** The flags of `snapshot restore` that a repeated command has to keep. */
 export interface RestoreConsents {
+  /** The cluster's name, which confirms that the data of a working cluster is replaced. */
   over?: string;
   otherCluster?: boolean;
   skipRevocations?: boolean;

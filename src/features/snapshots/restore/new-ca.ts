@@ -28,6 +28,7 @@ async function findOwnRotation({ profile: { profile } }: RestoreRun, { io }: CaC
 
 /** @returns undefined unless the user has asked for a new CA, or an interrupted run has created one */
 export async function withChosenCa(request: RestoreRun, context: CaContext): Promise<RestoreRun | undefined> {
+  // `atOnce` marks a rotation that drops the old CA immediately, such as one that `withNewCa` has begun.
   const isChosen = context.options.newCa || (await findOwnRotation(request, context))?.atOnce;
   return isChosen ? withNewCa(request, context) : undefined;
 }
@@ -46,29 +47,31 @@ export async function withNewCa(
   const { askNewCa } = await import('../../certs/new-ca.ts');
   const { preparePhase } = await import('../../certs/rotate-ca/run.ts');
   const continuesRotation = (await findOwnRotation(request, context)) !== undefined;
+  // The profile's `ca` section stays, unless the CA came from outside and has to be replaced by a self-signed one.
   const keepsSource =
     continuesRotation || !dependsOnOutsideCa(loaded.profile) || (keepsParent && hasOwnAuthority(loaded.profile));
   const ca = keepsSource ? undefined : await askNewCa(io, loaded.file, { caSource: 'self-signed' });
+  // `loss: 'lost'`: the old CA is unavailable, as with `--lost`.
   const change = { ca, loss: 'lost', abandonsRotation: !continuesRotation } as const;
-  const phase = await preparePhase(io, request.profileName, change, { ...run, access: options });
+  const rotation = await preparePhase(io, request.profileName, change, { ...run, access: options });
   const operation: Operation = {
     ...restore,
-    owns: (edit) => [restore, phase.operation].some((each) => each?.owns?.(edit)),
+    owns: (edit) => [restore, rotation.operation].some((each) => each?.owns?.(edit)),
     steps: {
       ...restore.steps,
       // The profile gets the new CA only in this step. Earlier would be too soon: if etcd is installed first, the user may still
       // decline the second plan.
       async 'rotate-ca'(...args) {
         if (ca) await new ProfileStore(io.paths.config).record(loaded, (file) => ({ ...file, ca }));
-        return phase.operation?.steps?.['rotate-ca']?.(...args);
+        return rotation.operation?.steps?.['rotate-ca']?.(...args);
       },
     },
     async open(state) {
-      await phase.operation?.open?.(state);
+      await rotation.operation?.open?.(state);
       await restore.open?.(state);
       return operation;
     },
   };
-  const profile = { ...loaded.profile, ca: phase.profile.profile.ca };
+  const profile = { ...loaded.profile, ca: rotation.profile.profile.ca };
   return { ...request, profile: { ...loaded, profile }, operation };
 }

@@ -3,7 +3,7 @@
  * unavailable for now.
  *
  * Guard: an unavailable CA is replaced only after the user has typed the cluster's name, or passed `--new-ca`. Every restore and
- * rescue passes `convergeWithOffer`.
+ * rescue calls `convergeWithOffer`.
  */
 
 import { asWizardError, type ErrorCode, type WizardError } from '../../../base/errors.ts';
@@ -38,8 +38,8 @@ function isStoppedByCa({ findings }: Plan): boolean {
 }
 
 /**
- * Adds the `--new-ca` command to the plan's last stop. It belongs in the plan, because on a terminal the error only refers to
- * the plan above it.
+ * Adds the `--new-ca` command to the plan's last blocking finding. It belongs in the plan, because on a terminal the
+ * error only refers to the plan above it.
  */
 function withAdvice(plan: Plan, command: string): Plan {
   if (!isStoppedByCa(plan)) return plan;
@@ -62,8 +62,8 @@ export function watchCa(run: RunContext): { watched: RunContext; isCause(error: 
     run.emit(event);
   };
   const secret: RunContext['interaction']['secret'] = async (question) => {
-    // The flag stays set if the prompt throws. Without a terminal it does, also when it asks again because a secret from a file
-    // was rejected.
+    // `lacksSecret` stays set if the prompt throws. Without a terminal every prompt throws, including the one that follows a
+    // rejected secret from a file.
     lacksSecret = question.kind === 'ca-passphrase' || question.kind.startsWith('vault-');
     const answer = await run.interaction.secret(question);
     if (answer !== undefined) lacksSecret = false;
@@ -91,6 +91,7 @@ export async function convergeWithOffer(
   const { run, options } = context;
   if (options.newCa) return converge(request, run);
   const command = formatRetry(request.operation.command ?? '', { '--new-ca': true });
+  // The offer is made only if a user is there to read it.
   const acceptsNewCa = async (reason: string) =>
     run.interaction.readsPlans && run.interaction.typeName(request.profile.profile.name, `${reason} ${OFFER}`);
   const emit: RunContext['emit'] = (event) =>
@@ -98,6 +99,7 @@ export async function convergeWithOffer(
   const { watched, isCause } = watchCa({ ...run, emit });
   try {
     const result = await converge(request, watched);
+    // `waiting`: the plan would only request certificates from an external CA.
     const declinesRequests = result.outcome === 'declined' && result.plan.waiting !== undefined;
     if (!declinesRequests || !(await acceptsNewCa(t`The restore needs signatures from your CA.`))) return result;
   } catch (thrown) {

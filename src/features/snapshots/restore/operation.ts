@@ -52,12 +52,14 @@ function isNeededQuota(edit: Difference, bytes: number): boolean {
  * client waits for a replay, because the CA may be unable to sign now.
  */
 function changesUser(edit: Difference): boolean {
+  // The path has three parts if the edit concerns a client's whole entry.
   const isRemoval = ownFields('certificates.clients.*')(edit) && edit.path.length === 3 && edit.to === undefined;
   return isRemoval || ownFields('certificates.clients.*.access')(edit);
 }
 
 export const createRestore = (restore: RestoreRequest): Operation => ({
   command: restore.command,
+  // The profile edits that a restore applies. All others wait for a replay.
   owns: (edit) => isAddress(edit) || isDataFolder(edit) || changesUser(edit) || isNeededQuota(edit, restore.bytes),
   allowed: {
     newToken: restore.token,
@@ -77,9 +79,10 @@ export const createRestore = (restore: RestoreRequest): Operation => ({
   },
   begin: ({ state }) => state.saveRestore(restore),
   async beforeRound(context, round) {
-    // An incomplete plan only installs packages or requests certificates, and touches no data.
+    // An `unfinished` plan only installs packages, and a `waiting` one only requests certificates. Neither touches data.
     if (context.plan.unfinished || context.plan.waiting) return;
-    // Members stop in round 1. Until then, the restore can be abandoned without loss.
+    // Members stop in round 1. Until then, the restore can be abandoned without loss. `exchanges` records that the swap of the
+    // data has begun.
     if (round === 1) await context.state.saveRestore({ ...restore, exchanges: true });
     if (round > 1) await commit(context, context.plan, restore);
   },
@@ -112,6 +115,7 @@ const RESTORE_MS = 3 * 60 * 60_000;
 const explain = (output: string): string | undefined => {
   const reason = /^@! (.*)$/m.exec(output)?.[1];
   const isFull = /no space left/i.test(output);
+  // Capitalizes the reason, unless it begins with "etcd".
   const sentence = reason?.replace(/^(?!etcd\b)./, (first) => first.toUpperCase());
   return sentence && `${sentence}${isFull ? t`: its disk is full` : ''}.`;
 };
@@ -122,11 +126,11 @@ async function restoreData(
   upload: Upload & Pick<SnapshotFile, 'checksum'>,
 ): Promise<void> {
   const { bytes, checksum } = upload;
-  let reported = 0;
+  let reportedBytes = 0;
   const report = (sent: number) => {
     // Reports progress every 10 %, because each report costs a redraw on a slow connection.
-    if (sent - reported < bytes / 10) return;
-    reported = sent;
+    if (sent - reportedBytes < bytes / 10) return;
+    reportedBytes = sent;
     context.emit({ type: 'waiting', host, reason: t`${formatBytes(sent)} of ${formatBytes(bytes)} sent` });
   };
   const { init } = getTransport(context, host);

@@ -5,8 +5,10 @@ set -u
 work=$1 data=$2 log=$3
 fail() { printf '%s\n' "@! $1" >&2; exit 70; }
 . ../../../hosts/scripts/enter.sh
+## The folder must belong to this user, and have the file `ready`, which marks a complete restore.
 [ -d "$work" ] && enter "$work" && [ -O . ] && [ -e ready ] || fail 'the new data is not there'
 # Of this folder from here on, also if its name leads elsewhere.
+## The folder is held open, and `new` refers to it, so that replacing its path with a link has no effect.
 exec 4<.
 new=/proc/self/fd/4
 for folder in "$data" ${log:+"$log"}; do

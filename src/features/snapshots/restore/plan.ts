@@ -50,7 +50,7 @@ export interface RestoreInput {
   limitsClients?: true;
   /** Absent before etcd 3.6. */
   storageVersion?: string;
-  /** Absent if the user chose to skip them. */
+  /** The certificate revocations that the snapshot lists. Absent if the user chose to skip them. */
   revocations?: SnapshotRevocations;
   /** Set if the restore is part of a rescue. */
   rescue?: RescueRecord;
@@ -85,7 +85,7 @@ function arrange(cluster: ClusterView, restore: RestoreInput, actions: Action[])
   const replacedHosts = cluster.hosts.filter(({ newcomer }) => newcomer);
   return [
     ...actions.filter(isBeforeStop).map((action) => ({ ...action, round: 0 })),
-    ...replacedHosts.flatMap((view) => planData(cluster, view, restore)),
+    ...replacedHosts.flatMap((view) => planUploadAndRestore(cluster, view, restore)),
     ...actions.flatMap((action) => {
       if (isBeforeStop(action)) return [];
       const view = replacedHosts.find(({ name }) => name === action.host);
@@ -94,7 +94,7 @@ function arrange(cluster: ClusterView, restore: RestoreInput, actions: Action[])
         return [{ ...action, title: t`stop etcd`, why: t`Its data will be replaced.` }];
       if (action.kind === 'move-aside') return [moveBeside(action, stamp)];
       // The new data goes in place after the old is moved aside, and before the new configuration, which marks the swap as done.
-      return action.kind === 'files' ? [...planExchange(view), action] : [action];
+      return action.kind === 'files' ? [...planDataSwap(view), action] : [action];
     }),
   ];
 }
@@ -111,7 +111,7 @@ function moveBeside(action: Extract<Action, { kind: 'move-aside' }>, stamp: stri
 }
 
 /** Restores the snapshot next to the host's current data, unless an interrupted run has already done so. */
-function planData({ input: { profile } }: ClusterView, view: HostView, restore: RestoreInput): Action[] {
+function planUploadAndRestore({ input: { profile } }: ClusterView, view: HostView, restore: RestoreInput): Action[] {
   const { name, layout, facts, member, version = '' } = view;
   const folder = getRestoreFolder(layout);
   if (facts.files[getRestoredMark(layout)]?.content?.trim() === restore.token) return [];
@@ -139,7 +139,7 @@ function planData({ input: { profile } }: ClusterView, view: HostView, restore: 
 /** Puts the revision above all that a client may have seen. The value is etcd's own advice (op-guide/recovery.md). */
 const REVISION_BUMP = 1_000_000_000;
 
-function planExchange({ name, layout }: HostView): Action[] {
+function planDataSwap({ name, layout }: HostView): Action[] {
   const folder = getRestoreFolder(layout);
   const { dataDir, walDir } = layout;
   return planAction('snapshot-place', name, {
@@ -155,12 +155,13 @@ function planExchange({ name, layout }: HostView): Action[] {
 function describeRestore(cluster: ClusterView, restore: RestoreInput): Findings {
   const replacedHosts = cluster.hosts.filter(({ newcomer }) => newcomer);
   if (replacedHosts.length === 0) return [];
-  const { input, serves } = cluster;
-  const { revision, at, present, isConfirmed, command } = restore;
+  const { input, serves: isServing } = cluster;
+  const { revision, at, present: currentRevision, isConfirmed, command } = restore;
   const moment = at === undefined ? '' : `, ${formatMoment(new Date(at))}`;
-  const lostRevisions = present !== undefined && present > revision ? present - revision : undefined;
+  const lostRevisions =
+    currentRevision !== undefined && currentRevision > revision ? currentRevision - revision : undefined;
   return [
-    serves &&
+    isServing &&
       !isConfirmed &&
       stop('cluster-serves', replacedHosts, {
         what: t`The cluster is working, and a restore would replace its data.`,
@@ -170,11 +171,11 @@ function describeRestore(cluster: ClusterView, restore: RestoreInput): Findings 
           formatRetry(command, { '--over': input.profile.name }),
         ],
       }),
-    (serves ? warn : note)('snapshot-restore', replacedHosts, {
+    (isServing ? warn : note)('snapshot-restore', replacedHosts, {
       what: t`All members are restored to revision ${revision}${moment}.`,
       why: t`Every change acknowledged after that is lost${lostRevisions === undefined ? '' : t`: ${formatCount(lostRevisions, 'revision')} so far`}. The current data is moved aside on each host, not deleted.`,
-      // The rescue of a cluster that is down says more exactly what is lost.
-      ...((serves || restore.rescue === undefined) && { isLoss: true }),
+      // `isLoss` shows the finding beside the confirmation. The rescue of a cluster that is down has more exact warnings.
+      ...((isServing || restore.rescue === undefined) && { isLoss: true }),
     }),
     restore.programFindings,
     describeRevisions(replacedHosts, restore),
@@ -204,8 +205,8 @@ function describeRevisions(replacedHosts: readonly HostView[], { revision, revis
 }
 
 /**
- * An external CA that is gone causes no error, and the restore would wait for its signatures forever. So the plan names the way
- * out.
+ * An external CA that is gone causes no error, and the restore would wait for its signatures forever. So the plan mentions
+ * `--new-ca`.
  */
 function warnOfSignatures(cluster: ClusterView, { command }: RestoreInput): Findings {
   if (planRequests(cluster)?.waiting === undefined) return [];

@@ -5,7 +5,7 @@
  * orders its file by revision and rebuilds its index of names at startup, so that one byte is the whole change, and every member
  * gets the same data.
  *
- * Guard: programs survive older data. Every restore and rescue passes `prepareSnapshot`.
+ * Guard: programs survive older data. Every restore and rescue calls `prepareSnapshot`.
  */
 import { createHash } from 'node:crypto';
 import { t } from '../../../base/language.ts';
@@ -39,6 +39,7 @@ export async function prepareSnapshot(
   signal: AbortSignal,
 ): Promise<PreparedSnapshot> {
   const slashPositions = new Map<string, number[]>();
+  // A key's name occurs in the file once for each of its revisions.
   const source = await SnapshotKeys.open(file.path, isProgramKey, signal, (name, position) => {
     const positions = slashPositions.get(name) ?? [];
     positions.push(position + name.lastIndexOf('/'));
@@ -85,6 +86,7 @@ export async function* readUpload(
     // The old checksum at the end of the file is cut off.
     const part = chunk.subarray(0, bytes - CHECKSUM_BYTES - start);
     const end = start + part.length;
+    // Applies the renames that fall into this part. `start` and `end` are its positions in the file.
     while ((renames[nextRename] ?? end) < end) {
       part.write('~', (renames[nextRename] ?? 0) - start);
       nextRename += 1;
