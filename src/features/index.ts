@@ -42,6 +42,10 @@ export const MAINTENANCE_FEATURES: readonly Feature[] = [
 
 export const FEATURES = [...CORE_FEATURES, ...MAINTENANCE_FEATURES];
 
+/**
+ * What the features contribute to shared code: kinds of resumable operations, scheduled jobs on the hosts, updates of
+ * clients' files, and health checks.
+ */
 export const FEATURE_HOOKS: FeatureHooks = {
   journalKinds: Object.fromEntries(FEATURES.flatMap(({ journal = {} }) => Object.entries(journal))),
   loadJobs: () => Promise.all(FEATURES.flatMap(({ loadJob }) => loadJob?.() ?? [])),

@@ -1,4 +1,4 @@
-/** `health`: the live pane, or one sample with an exit code for scripts. */
+/** `health`: shows a cluster's health in a live view, or checks it once and returns an exit code for scripts. */
 
 import { EXIT, WizardError } from '../../base/errors.ts';
 import { formatJsonLine } from '../../frontends/headless.ts';
@@ -42,6 +42,7 @@ export async function runHealth(io: CommandIo, givenName: string | undefined, op
   try {
     if (!options.once && (await canUseInk(io))) {
       const { openHealthPane } = await import('../../frontends/ink/open.ts');
+      // The user leaves the view by quitting, by asking for the doctor, or by pasting text that is to be explained.
       const end = await openHealthPane(io, source, options.interval * 1000);
       if (end === 'quit') return EXIT.ok;
       if (end !== 'diagnose') return (await io.explainInApp?.(end.pasted, name)) ?? EXIT.ok;
@@ -77,6 +78,7 @@ async function watchAsText(io: CommandIo, source: HealthSource, interval: number
 }
 
 function printHealth(io: CommandIo, health: ClusterHealth): void {
+  // `lastWorkedLines` is text for the screen, and is left out of the JSON.
   if (io.flags.json) io.out(formatJsonLine({ ...health, lastWorkedLines: undefined }));
   else for (const line of formatHealth(health)) io.out(line);
 }
@@ -91,6 +93,7 @@ async function openHealthSource(
   const { createHealthSource } = await import('../../health/watch.ts');
   const { ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY } = io.environment;
   const { cacert = ETCDCTL_CACERT, cert = ETCDCTL_CERT, key = ETCDCTL_KEY } = options;
+  // The connection is opened again if one of the certificate files changes.
   return followFiles({
     async open() {
       const { endpoints, credentials } = await readTarget(options, io.environment);

@@ -17,5 +17,6 @@ export const restart: Feature = {
         .dryRunOption()
         .runs(operation.run),
   },
+  // How an interrupted restart is reported.
   journal: { restart: { describe: () => t`The rolling restart has not finished.`, isFinishedByReplay: true } },
 };

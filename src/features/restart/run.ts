@@ -14,6 +14,7 @@ import { checkUnfinishedRemoval, checkUnfinishedRestore } from '../../plan/unfin
 import type { LoadedProfile } from '../../profile/store.ts';
 import type { OperationRequest } from '../../runner/run.ts';
 
+/** A plan of only restarts, which is used instead of the plan that applies the profile. */
 export const RESTART: OperationPlan = {
   replace(cluster) {
     const members = orderRestarts(cluster).filter(({ hasStarted }) => hasStarted);
@@ -32,8 +33,8 @@ export const RESTART: OperationPlan = {
     ]);
     // The versions stay as recorded, because only a replay applies the profile.
     const resolved = { versions: {}, ...cluster.input.state.resolved, token: cluster.token };
-    const isStopped = findings.some(({ severity }) => severity === 'stop');
-    return { findings, actions: isStopped ? [] : actions, resolved };
+    const isBlocked = findings.some(({ severity }) => severity === 'stop');
+    return { findings, actions: isBlocked ? [] : actions, resolved };
   },
 };
 
@@ -47,8 +48,10 @@ export const buildRequest = async (
   profileName: reference,
   operation: {
     command: `etcd-wizard restart ${quote(reference)}`,
+    // After an interruption, all members are restarted again.
     beginsAnew: true,
     journal: { kind: 'restart' },
+    // Other pending work, such as a CA rotation, waits for a later run.
     allowed: { postpones: true },
     plan: RESTART,
     headline: ({ actions }) => t`Restarted ${formatCount(actions.length, 'member')}.`,

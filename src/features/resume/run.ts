@@ -27,13 +27,16 @@ export async function resumeOperation(
   const progress = await readProgress(state, quote(name), io.features?.journalKinds);
   // The operation may be running again by now, because the screen that offered this can be several seconds old.
   if (progress.running) return { outcome: 'declined', summary: [progress.running.what] };
+  // If a client is named, its open CSR comes first. Otherwise an interrupted operation does, then one that waits for an
+  // external CA's signature.
   const ownRequest = client === undefined ? undefined : progress.known.requests?.[`client/${client}`];
   const [unfinished] = ownRequest
     ? listWaiting({ requests: { ownRequest } }, quote(name))
     : [...progress.unfinished, ...listWaiting(progress.known, quote(name))];
   if (unfinished === undefined) return { outcome: 'nothing-to-do', summary: [t`The operation has already finished.`] };
 
-  const [, ...args] = splitShellWords(unfinished.command, () => undefined);
+  const [_program, ...args] = splitShellWords(unfinished.command, () => undefined);
+  // The command reports its result through `onEnd`.
   const ends: RunEnd[] = [];
   const note = (text: string) => run.emit({ type: 'note', text });
   const appRun = { ...run, onEnd: (end: RunEnd) => void ends.push(end) };

@@ -46,6 +46,7 @@ interface ShellCluster {
   files: { ca: string; cert: string; key: string };
   /** The members' etcd versions, as far as they are known. */
   versions: readonly string[];
+  /** The release archives from which the hosts got etcd. Absent or empty if they use packages. */
   archives?: Resolved['archives'];
 }
 
@@ -66,6 +67,7 @@ function findRelease({ versions, archives = {} }: ShellCluster): ReleaseSource |
 /** @throws WizardError without etcdctl */
 export async function openEtcdctlShell(io: CommandIo, cluster: ShellCluster): Promise<void> {
   const { PATH: path = '' } = io.environment;
+  // The folder to add to PATH; undefined if etcdctl is on it already.
   const folder = await findEtcdctl({
     cacheDir: io.paths.cache,
     path,
@@ -90,7 +92,7 @@ export async function openEtcdctlShell(io: CommandIo, cluster: ShellCluster): Pr
     ETCDCTL_CERT: cert,
     ETCDCTL_KEY: key,
   };
-  const api = (await speaksVersion2(environment)) ? { ETCDCTL_API: '3' } : {};
+  const apiVariable = (await speaksVersion2(environment)) ? { ETCDCTL_API: '3' } : {};
   if (io.interactive)
     for (const line of [
       t`etcdctl is set up for ${cluster.name} in this shell:`,
@@ -100,11 +102,11 @@ export async function openEtcdctlShell(io: CommandIo, cluster: ShellCluster): Pr
       t`Type "exit" to leave.`,
     ])
       io.err(line);
-  await runShell(io, { ...environment, ...api });
+  await runShell(io, { ...environment, ...apiVariable });
 }
 
 /**
- * etcdctl 3.3 uses the v2 API unless ETCDCTL_API is 3. That is set only if needed, because etcdctl 3.6 warns about it.
+ * etcdctl 3.3 uses the v2 API unless ETCDCTL_API is 3. The variable is set only if needed, because etcdctl 3.6 warns about it.
  */
 const speaksVersion2 = (env: NodeJS.ProcessEnv): Promise<boolean> =>
   new Promise((resolve) => {
