@@ -52,6 +52,7 @@ export async function saveToFile(
     snapshotFile = saved.file;
     return end;
   });
+  // "These" in the question are the profile and the keys, which the summary has just listed.
   if (passphrase === undefined && canAsk(io)) {
     const wantsKit = await confirmAction(
       io,
@@ -82,9 +83,11 @@ export async function saveInto(
       emit({ type: 'host', host, state, detail }),
   };
   const folder = resolve(expandHome(options.to ?? '.', io.environment.HOME || undefined));
-  const saved = await withTransports(profile.hosts, connect, async (opened) => {
-    // A host that cannot be reached may still answer on its client port.
-    const reached = [...opened].filter((entry): entry is [string, Transport] => !(entry[1] instanceof WizardError));
+  const saved = await withTransports(profile.hosts, connect, async (transportsOrErrors) => {
+    // A failed SSH connection is no error here: that host's member may still answer on its client port.
+    const reached = [...transportsOrErrors].filter(
+      (entry): entry is [string, Transport] => !(entry[1] instanceof WizardError),
+    );
     const { takeSnapshot } = await import('./file/take.ts');
     const snapshotRun = { profile, profileName: reference, state, emit, signal };
     return takeSnapshot(snapshotRun, new Map(reached), { folder, folderOption: '--to' });
@@ -95,25 +98,27 @@ export async function saveInto(
 }
 
 /**
- * @param places the profile and the state folder, which a restore may need too; absent if a kit includes them
+ * @param unsavedPaths the profile and the state folder, which a restore may need too; absent if a kit includes them
  * @returns lines for the summary, with paths indented by two spaces
  */
-export function describeSaved(saved: SavedSnapshot, places?: { profile: string; state: string }): string[] {
+export function describeSaved(saved: SavedSnapshot, unsavedPaths?: { profile: string; state: string }): string[] {
   const { file, bytes, revision, at, member, check } = saved;
+  // `check` is the result of a test restore on the host `check.place`, or a list of reasons why there was no test.
+  const isVerified = !Array.isArray(check) && check.result === 'equal';
   return [
     t`Snapshot of ${member} at revision ${revision}, ${formatMoment(at)}, ${formatBytes(bytes)}:`,
     `  ${file}`,
     ...describeDoubts(saved),
-    ...(!Array.isArray(check) && check.result === 'equal'
+    ...(isVerified
       ? [t`Verified: ${check.place} restored it into a temporary member, and the data matches the cluster’s.`]
       : []),
     t`The file contains all cluster data, including any passwords and tokens stored by Kubernetes. Keep it where only you can read it.`,
-    ...(places === undefined
+    ...(unsavedPaths === undefined
       ? []
       : [
           t`It does not include the certificates, private keys or profile. Back those up too:`,
-          `  ${places.profile}`,
-          `  ${places.state}`,
+          `  ${unsavedPaths.profile}`,
+          `  ${unsavedPaths.state}`,
         ]),
   ];
 }
@@ -128,6 +133,7 @@ export function describeDoubts(saved: SavedSnapshot): string[] {
   if (!hasQuorum)
     lines.push(t`${member} did not have quorum: other members may have newer changes that are not in this file.`);
   lines.push(...unread);
+  // A list holds the reasons why no test restore ran.
   if (Array.isArray(check))
     lines.push(t`The checksum is valid. Restoring the snapshot was not tested:`, ...check.map((each) => `  ${each}`));
   else if (check.result !== 'equal')

@@ -33,8 +33,8 @@ export interface ShowOptions extends CopyReadOptions {
 }
 
 /** Limits for the text output. `--json` has no limit. */
-const MOST_ROWS = 500;
-const MOST_CHANGES = 20;
+const MAX_ROWS = 500;
+const MAX_CHANGES = 20;
 
 /**
  * @returns 0
@@ -83,8 +83,8 @@ export async function showSnapshot(
 }
 
 /**
- * Downloads the file if it names a backup elsewhere. The cluster is the one of `--compare`, or else the saved one with whose
- * name the backup's begins.
+ * Downloads the file if it names a backup elsewhere. The cluster is the one of `--compare`, or else the saved cluster whose
+ * name is a prefix of the backup's name.
  */
 async function locateFile(io: CommandIo, file: string, options: ShowOptions): Promise<string> {
   if (!isBackupName(file)) return file;
@@ -114,24 +114,23 @@ export async function compareWith(
 }
 
 function formatFolder({ prefix, entries }: Folder, isCompared: boolean): string[] {
-  const rows = entries
-    .slice(0, MOST_ROWS)
-    .map((entry) => [
-      abbreviateKey(entry.name.slice(prefix.length) || entry.name),
-      entry.isFolder ? String(entry.keys) : '',
-      formatBytes(entry.bytes),
-      ...(isCompared ? [formatChanges(entry)] : []),
-    ]);
+  const rows = entries.slice(0, MAX_ROWS).map((entry) => [
+    // A key that equals the prefix is shown in full.
+    abbreviateKey(entry.name.slice(prefix.length) || entry.name),
+    entry.isFolder ? String(entry.keys) : '',
+    formatBytes(entry.bytes),
+    ...(isCompared ? [formatChanges(entry)] : []),
+  ]);
   const head = [
     prefix === '' ? t`name` : t`under ${abbreviateKey(prefix)}`,
     t`keys`,
     t`size`,
     ...(isCompared ? [t`since then`] : []),
   ];
-  const others = entries.length - rows.length;
+  const hiddenCount = entries.length - rows.length;
   return [
     ...formatTable([head, ...rows]),
-    ...(others > 0 ? [t`${others} more not shown; specify a longer prefix or use --json.`] : []),
+    ...(hiddenCount > 0 ? [t`${hiddenCount} more not shown; specify a longer prefix or use --json.`] : []),
   ];
 }
 
@@ -150,8 +149,8 @@ function formatComparison(
   const changed = names.filter((name) => changes.get(name) === 'changed');
   const listKeys = (title: string, keys: readonly string[]): string[] => [
     ...(keys.length > 0 ? [title] : []),
-    ...keys.slice(0, MOST_CHANGES).map((name) => `  ${abbreviateKey(name)}`),
-    ...(keys.length > MOST_CHANGES ? [t`  and ${keys.length - MOST_CHANGES} more; use --json to list all.`] : []),
+    ...keys.slice(0, MAX_CHANGES).map((name) => `  ${abbreviateKey(name)}`),
+    ...(keys.length > MAX_CHANGES ? [t`  and ${keys.length - MAX_CHANGES} more; use --json to list all.`] : []),
   ];
   return [
     '',

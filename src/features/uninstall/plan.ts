@@ -1,5 +1,5 @@
 /**
- * Steps that take a cluster down: etcd is stopped for good on every host, and what was written there is moved aside.
+ * Steps that take a cluster down: etcd is stopped for good on every host, and its data and files are moved aside.
  * Pure.
  */
 
@@ -33,6 +33,7 @@ export function planUninstall(
   options: UninstallOptions,
 ): Pick<Plan, 'actions' | 'findings' | 'removal'> {
   const { hosts } = cluster;
+  // The hosts that are configured for this cluster.
   const ours = hosts.filter(({ isOurs }) => isOurs);
   // Packages that have been removed by hand since are left out.
   const hostsWithPackages = hosts.filter(
@@ -43,11 +44,12 @@ export function planUninstall(
   const findings = flattenFindings([
     checkPrivileges(cluster),
     checkReadAccess(cluster),
+    // Programs on the hosts that use this etcd as clients may object to its removal.
     Object.values(CLIENT_PROGRAMS).map((program) => program.checkRemoval?.(ours)),
     ours.length > 0 && checkMembers(cluster),
     warnOfUnreachable(cluster),
-    warnOfEnd(cluster, ours),
-    noteOthers(hosts),
+    warnOfDataLoss(cluster, ours),
+    noteOtherClusters(hosts),
     packageRemovals.length < hostsWithPackages.length && notePackages(cluster, hostsWithPackages),
     !options.removesPackages && hostsWithRelease.length > 0 && noteRelease(cluster, hostsWithRelease),
   ]);
@@ -99,7 +101,9 @@ function checkMembers({ input: { profile, observed, facts, state }, hosts, profi
 }
 
 function planHost({ input }: ClusterView, view: HostView): Action[] {
+  // The run's timestamp, for the names of the moved files.
   const { stamp } = input;
+  // `former` is set for an adopted member that still runs as it was set up outside etcd-wizard.
   const { name, layout, facts, former, runtime } = view;
   const exists = (path: string) => facts.files[path] !== undefined;
   const moveAside = (paths: readonly (string | undefined)[]) =>
@@ -124,6 +128,7 @@ function planHost({ input }: ClusterView, view: HostView): Action[] {
   return [
     ...stopActions,
     ...planJobRemovals(input, view, t`Part of the uninstall.`, { endsEverywhere: true }),
+    // A `mend` action is a list of shell commands to run on the host.
     ...removal.steps.flatMap((step) => planAction('mend', name, { ...step, id: `${step.id}:${name}` })),
     ...moveAside([...(versionedFolder ? [certificateRoot] : files), layout.revocations, ...removal.files, RECORD_FILE]),
     ...(reload.length > 0
@@ -135,6 +140,7 @@ function planHost({ input }: ClusterView, view: HostView): Action[] {
         })
       : []),
     // The configuration is moved last, because it tells the next run that the host belongs to this cluster.
+    // A static pod that is stopped has its manifest in `waitingFile`, where the kubelet does not see it.
     ...planMoveAside(name, layout, layout.waitingFile ?? layout.confFile, stamp),
   ];
 }
@@ -190,11 +196,12 @@ const warnOfUnreachable = ({ input: { unreachable }, command, hosts }: ClusterVi
     (hosts.length === 0 ? stop : warn)('unreachable', [host], {
       what: t`${host} could not be reached and is left unchanged.`,
       why: reason,
+      // `isWithheld`: no connection was tried, because the host may be stolen. `next` has the advice for that.
       remedy: [...(isWithheld ? next : []), t`Once it is back, run this again:`, command],
     }),
   );
 
-function warnOfEnd({ input: { profile }, serves, profileArg }: ClusterView, ours: readonly HostView[]): Findings {
+function warnOfDataLoss({ input: { profile }, serves, profileArg }: ClusterView, ours: readonly HostView[]): Findings {
   const hostsWithData = ours.filter(({ hasStarted }) => hasStarted);
   if (hostsWithData.length === 0) return [];
   return warn('cluster-ends', hostsWithData, {
@@ -207,7 +214,7 @@ function warnOfEnd({ input: { profile }, serves, profileArg }: ClusterView, ours
   });
 }
 
-function noteOthers(hosts: readonly HostView[]): Findings {
+function noteOtherClusters(hosts: readonly HostView[]): Findings {
   const others = hosts.filter(isOfAnotherCluster);
   return others.map(({ name, configuredCluster = '' }) =>
     note('other-cluster', [name], {

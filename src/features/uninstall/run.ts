@@ -40,8 +40,9 @@ export async function buildRequest(
   const command = formatOwnCommand(['uninstall', reference], { '--remove-packages': removesPackages });
   const clusterState = new ClusterState(io.paths.state, loaded.profile.name);
   const installedOn = await clusterState.listDone('install-package');
+  // Hosts on which an earlier run stopped another etcd to make way for this cluster.
   const takenOver = await clusterState.listDone('stop-foreign');
-  // The printed command that continues an uninstall must run without --confirm.
+  // An unfinished uninstall counts as confirmed, because the printed command that continues it has no --confirm.
   const isAgreed = confirm !== undefined || (await clusterState.read()).uninstall !== undefined;
   if (!dryRun && confirm !== undefined && confirm !== name)
     throw new WizardError('usage', t`--confirm specifies ${confirm}, but the cluster is named ${name}.`, {
@@ -55,6 +56,7 @@ export async function buildRequest(
   const request: OperationRequest = {
     profile: loaded,
     profileName: reference,
+    // Wraps `converge`, which plans and applies.
     async around(converge, run) {
       const text = t`${name} will be uninstalled from ${formatList(hosts)}. The plan is shown next.`;
       return isAgreed || (await run.interaction.typeName(name, text)) ? converge(request, run) : DECLINED;
@@ -74,7 +76,7 @@ export async function buildRequest(
             `  ${command}`,
           ];
         await state.forgetCluster();
-        await forgetDecisions(io, loaded, (await state.read()).ca.client?.certificatePem);
+        await resetProfileForReuse(io, loaded, (await state.read()).ca.client?.certificatePem);
         return [
           ...describeRemoval(name, actions),
           ...(await adviseLogins(loaded.profile)),
@@ -86,7 +88,7 @@ export async function buildRequest(
   return request;
 }
 
-/** Reinstalled hosts have nothing to keep, so only what this run moved aside is named. */
+/** Names only the hosts on which this run moved files aside. A host whose system was reinstalled has none. */
 function describeRemoval(name: string, actions: readonly Action[]): string[] {
   if (actions.length === 0) return [t`${name} is no longer installed on any host.`];
   const hosts = unique(actions.filter(({ kind }) => kind === 'move-aside').map(({ host }) => host));
@@ -101,7 +103,7 @@ function describeRemoval(name: string, actions: readonly Action[]): string[] {
  * Removes the cluster token from the profile, so that a leftover member cannot join the next cluster. It also updates
  * the CA's fingerprint, which is outdated if the cluster was uninstalled during a CA rotation.
  */
-async function forgetDecisions(io: CommandIo, loaded: LoadedProfile, caPem: string | undefined): Promise<void> {
+async function resetProfileForReuse(io: CommandIo, loaded: LoadedProfile, caPem: string | undefined): Promise<void> {
   await new ProfileStore(io.paths.config).record(loaded, ({ etcd: { token: _, ...etcd } = {}, ca, ...file }) => ({
     ...file,
     ...(Object.keys(etcd).length > 0 && { etcd }),
@@ -112,7 +114,7 @@ async function forgetDecisions(io: CommandIo, loaded: LoadedProfile, caPem: stri
 }
 
 function listNextSteps(
-  { stored, path, file, profile }: LoadedProfile,
+  { stored: isSavedProfile, path, file, profile }: LoadedProfile,
   reference: string,
   takenOver: readonly string[],
   actions: readonly Action[],
@@ -137,11 +139,11 @@ function listNextSteps(
           t`The copies in ${snapshots.copies.to} also remain. Their password is in the cluster’s folder on this computer.`,
         ]
       : []),
-    ...(!stored && file.etcd?.token !== undefined
+    ...(!isSavedProfile && file.etcd?.token !== undefined
       ? [t`Remove the "token" line under etcd from ${path} before you use it to build another cluster.`]
       : []),
     t`The profile and CA remain on this computer. To build a new, empty cluster with them:`,
     `  etcd-wizard replay ${quote(reference)}`,
-    ...(stored ? [t`Or to delete the profile:`, `  etcd-wizard profile delete ${quote(reference)}`] : []),
+    ...(isSavedProfile ? [t`Or to delete the profile:`, `  etcd-wizard profile delete ${quote(reference)}`] : []),
   ];
 }

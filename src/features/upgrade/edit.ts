@@ -14,8 +14,8 @@ export interface Release {
   /** Such as 3.5.33. Default: the version of the archives. */
   to?: string;
   /**
-   * Files or URLs. Default: those of the profile, with the other version in their names; without any, etcd's own
-   * release.
+   * Files or URLs. Default: those of the profile, with the target version in their names. If the profile has
+   * none, the official release is used.
    */
   archives: string[];
 }
@@ -28,7 +28,7 @@ export function withRelease(file: ProfileFile, { to, archives: givenArchives }: 
     });
   const currentArchives = file.etcd?.install === 'archive' ? (file.etcd.archives ?? []) : [];
   if (givenArchives.length === 0 && currentArchives.length === 0) {
-    if (to === undefined) throw createUnknownError();
+    if (to === undefined) throw createUnknownVersionError();
     return { ...file, etcd: { ...omitArchives(file.etcd), install: 'archive', version: to } };
   }
   const archives =
@@ -41,6 +41,7 @@ export function withRelease(file: ProfileFile, { to, archives: givenArchives }: 
       ...file.etcd,
       install: 'archive',
       archives,
+      // The archives determine the version, so `etcd.version` is updated only if the profile already has it.
       ...(file.etcd?.version !== undefined && version !== undefined && { version }),
     },
   };
@@ -53,14 +54,14 @@ function toOtherVersion(entry: Entry, to: string | undefined): Entry {
   const source = getArchiveSource(entry);
   const from = parseReleaseName(source)?.version;
   if (to === undefined || from === undefined)
-    throw createUnknownError(
+    throw createUnknownVersionError(
       to === undefined ? undefined : t`The name of the profile’s archive, ${source}, does not include a version.`,
     );
   const renamed = source.replaceAll(from, to);
   return { arch: entry.arch, ...(entry.url === undefined ? { path: renamed } : { url: renamed }) };
 }
 
-const createUnknownError = (why?: string): WizardError =>
+const createUnknownVersionError = (why?: string): WizardError =>
   new WizardError('bad-input', t`The target etcd version is unknown.`, {
     why,
     next: [t`Specify the version with --to X.Y.Z or the archive with --archive FILE.`],

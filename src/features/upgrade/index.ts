@@ -20,5 +20,6 @@ export const upgrade: Feature = {
     },
   ],
   operations: { upgrade: { start: upgradeOperation.start, check: upgradeOperation.build } },
+  // How an interrupted upgrade is reported, of packages or of a release archive. A plain `replay` finishes the latter.
   journal: { packages: UNFINISHED, release: { ...UNFINISHED, isFinishedByReplay: true } },
 };

@@ -21,25 +21,26 @@ import { buildRequest } from './run.ts';
 /** @throws WizardError as `upgrade` does */
 export async function listUpgrades(io: CommandIo, name: string): Promise<Upgrades> {
   const loaded = await openProfile(io, name);
-  const { install, archives: all } = loaded.profile.etcd;
-  const archives = install === 'archive' ? all : [];
+  const { install, archives: profileArchives } = loaded.profile.etcd;
+  const archives = install === 'archive' ? profileArchives : [];
   const present = parseReleaseName(archives.map(getArchiveSource)[0] ?? '')?.version;
   // Building the request throws if `upgrade` would refuse this cluster.
   await buildRequest(io, loaded, name, { to: present });
   // Without a version in an archive's name, the proposals start from the oldest version that the members run.
   if (present === undefined) {
     const { resolved } = await new ClusterState(io.paths.state, loaded.profile.name).read();
+    // These hosts cannot run an official release, so none is proposed.
     if (resolved?.packageOnlyHosts?.length) return { releases: [] };
     const oldest = findOldest(resolved?.versions);
     const next = oldest === undefined ? [] : listNextReleases(oldest, await listPublished(io, oldest));
     const problem = oldest !== undefined && next.length > 0 ? describeRating(rateRelease(oldest)) : undefined;
     return { releases: next.map((value) => ({ value, text: value })), ...(problem && { problem }) };
   }
-  const places = archives.flatMap(({ path, arch }) =>
+  const localFolders = archives.flatMap(({ path, arch }) =>
     path === undefined ? [] : { arch, folder: dirname(resolve(expandHome(path, io.environment.HOME || undefined))) },
   );
   // A local release is usable only if there is an archive for every CPU architecture.
-  const releasesByArch = await Promise.all(places.map(listLocalReleases));
+  const releasesByArch = await Promise.all(localFolders.map(listLocalReleases));
   const localReleases =
     releasesByArch.length === 0
       ? undefined
@@ -53,12 +54,12 @@ export async function listUpgrades(io: CommandIo, name: string): Promise<Upgrade
   };
   return {
     present,
-    // Releases with known bugs are proposed only if there is no better one, as among local archives.
+    // Releases with known bugs are proposed only if there is no better one. That can happen with local archives.
     releases: (recommended.length > 0 ? recommended : next).map((value, index) => {
       const step = getMinorVersion(value) === getMinorVersion(present) ? t`bug fixes only` : t`next minor version`;
       return { value, text: `${value}   ${step}${describeQuality(index)}` };
     }),
-    folder: places[0]?.folder,
+    folder: localFolders[0]?.folder,
   };
 }
 
@@ -70,7 +71,7 @@ function listPublished(io: CommandIo, present: string): Promise<string[]> {
   return Promise.all(reachable.map((each) => findNewestRelease(each, io)));
 }
 
-/** Versions whose archive for this processor is in the folder. */
+/** Versions whose archive for this CPU architecture is in the folder. */
 async function listLocalReleases({ folder, arch }: { folder: string; arch: string }): Promise<string[]> {
   const names = await readdir(folder).catch((): string[] => []);
   return names.flatMap((name) => {

@@ -38,7 +38,7 @@ export interface UpgradeOptions {
   snapshots?: string;
 }
 
-/** @throws WizardError `bad-input` if etcd does not come from release archives */
+/** @throws WizardError `bad-input` if etcd comes from a pod image or is preinstalled, or the profile is the user's own file */
 export async function buildRequest(
   io: CommandIo,
   loaded: LoadedProfile,
@@ -49,6 +49,7 @@ export async function buildRequest(
   return { ...request, around: (converge, run) => runUpgrade(io, { loaded, request, ...options }, converge, run) };
 }
 
+/** The only profile fields that an upgrade applies. Edits of other fields wait for a `replay`. */
 const OWNED_FIELDS = ownFields(...RELEASE_FIELDS);
 
 type UpgradeRequest = ConvergeRequest & { operation: Operation };
@@ -136,6 +137,7 @@ function adviseBetterRelease(profile: Profile, profileArg: string, { resolved }:
   return advice === undefined ? [] : [advice];
 }
 
+/** A text that is equal for two profiles if they name the same etcd release. */
 const identifyRelease = (profile: Profile): string =>
   [profile.etcd.install, profile.etcd.version, ...listArchiveVersions(profile)].join();
 
@@ -152,15 +154,16 @@ async function runUpgrade(
 ): Promise<RunEnd> {
   const isPackage = request.operation.allowed.packages === 'upgrade';
   const snapshotFolder = snapshots ?? getUpgradeFolder(io, loaded.profile.name);
-  const place = {
+  const destination = {
     folder: resolve(expandHome(snapshotFolder, io.environment.HOME || undefined)),
     folderOption: '--snapshots',
   };
   let snapshotFile: string | undefined;
   const begin: Operation['begin'] = async (run, transports) => {
     const { takeSnapshot } = await import('../snapshots/file/take.ts');
-    snapshotFile ??= (await takeSnapshot(run, transports, place)).file;
+    snapshotFile ??= (await takeSnapshot(run, transports, destination)).file;
   };
+  // Each host's etcd program before the upgrade, for a rollback.
   let previousPrograms: Record<string, PreviousEtcd> | undefined;
   const onPlanned = (input: PlanInput) => {
     previousPrograms ??= listPreviousPrograms(input);
@@ -175,10 +178,10 @@ async function runUpgrade(
     return { outcome, summary: [...summary, ...(snapshotFile ? [t`Pre-upgrade snapshot:`, `  ${snapshotFile}`] : [])] };
   } catch (thrown) {
     const error = asWizardError(thrown);
-    // Package managers have no way back to the older package.
+    // Only a partly applied upgrade to a release is rolled back. Package managers have no way back to the older package.
     if (error.code !== 'partly-applied' || run.signal.aborted || isPackage) throw error;
-    // A member that restarted but came back as another one is no fault of the version. A rollback would restart more
-    // members.
+    // The comparison of a member's state before and after its restart failed. The version is not the cause, and a
+    // rollback would restart more members.
     if (error.step === COMPARISON) throw error;
     // The profile already names the new release, after an interrupted run or the user's edit. Applying it would not
     // roll back.
@@ -191,6 +194,8 @@ async function runUpgrade(
       operation: {
         owns: OWNED_FIELDS,
         allowed: {
+          // `undoesUpgrade` lets the plan go back to the older version after a member failed to start. `packages` returns a
+          // cluster that used packages to its previous programs.
           ...(error.step === 'start' && { undoesUpgrade: true }),
           ...(loaded.profile.etcd.install !== 'archive' && { packages: previousPrograms }),
         },

@@ -27,6 +27,7 @@ export function createAdminLogin(io: CommandIo, { profile, name, interaction, si
   const settings = getVaultSettings(withVaultCaCopy(profile, folder));
   const client = new VaultClient(settings, { signal, profileArg: quote(name), now: Date.now, report });
   const { environment } = io;
+  // Where a token can come from: a credentials file, the environment or a prompt.
   const sources = { profile: profile.name, origin: client.origin, given: io.secrets.vault, environment, interaction };
   const logins = new Logins(client, sources);
   return {
@@ -34,6 +35,7 @@ export function createAdminLogin(io: CommandIo, { profile, name, interaction, si
     async open() {
       // The health check comes before the token prompt. It also tells an uninitialized Vault from a sealed one.
       await readHealth(client);
+      // The token goes only to an address that the user has confirmed, because a profile can come from anywhere.
       await confirmAddress({
         origin: client.origin,
         caFile: settings.caFile,

@@ -34,7 +34,8 @@ export function withNewHosts(
   const joinCommands = hosts.flatMap(({ name, address, dnsNames: [dnsName] }) => {
     const replacedHost =
       file.hosts.find((host) => host.name === name) ?? file.hosts.find((host) => host.address === address);
-    if (replacedHost?.name === name && replacedHost.address === address) return [];
+    const isAlreadyInProfile = replacedHost?.name === name && replacedHost.address === address;
+    if (isAlreadyInProfile) return [];
     return quoteAll([
       ...['member', replacedHost ? 'replace' : 'add', profileArg, replacedHost?.name ?? name, '--address', address],
       ...(dnsName === undefined ? [] : ['--dns-name', dnsName]),

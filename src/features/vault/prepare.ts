@@ -54,9 +54,9 @@ export async function prepareVault(io: CommandIo, name: string, options: Prepare
   try {
     const canPrompt = io.interactive && !io.flags.json;
     if (options.dryRun && !canPrompt && !(await login.hasToken())) {
-      const shown = steps.map((step) => ({ step }));
-      if (io.flags.json) io.out(formatJsonLine(toJsonDocument(settings, shown)));
-      else printSteps(io.out, settings, shown);
+      const uncheckedSteps = steps.map((step) => ({ step }));
+      if (io.flags.json) io.out(formatJsonLine(toJsonDocument(settings, uncheckedSteps)));
+      else printSteps(io.out, settings, uncheckedSteps);
       io.err(t`Vault was not checked because no token is set. Set VAULT_TOKEN to skip what already exists.`);
       return EXIT.changes;
     }
@@ -93,6 +93,7 @@ async function applySteps(io: CommandIo, prepared: PrepareRun, steps: readonly P
   // With --json, standard output is one final document, so the steps go to standard error.
   printSteps(io.flags.json ? io.err : io.out, settings, inspectedSteps);
   assertNoConflict(inspectedSteps);
+  // `tasks` create what is missing or renew a login's secret (an `identity` step). `changes` alter existing settings.
   const tasks: Task[] = inspectedSteps.flatMap((each): Task[] => {
     if (each.state.state === 'missing') return [{ inspected: each, work: 'make' }];
     const isRenewed = each.step.kind === 'identity' && renewals.has(each.step.identity.name);
@@ -163,8 +164,8 @@ const buildRetryCommand = (
   ].join(' ');
 
 /** Completed steps stay; the next run continues after them. */
-function addRetryCommand(error: WizardError, done: number, command: string): WizardError {
-  if (done === 0) return error;
+function addRetryCommand(error: WizardError, doneCount: number, command: string): WizardError {
+  if (doneCount === 0) return error;
   const { code, message, why, next, evidence } = error;
   return new WizardError(code, message, {
     ...(why !== undefined && { why }),
@@ -199,7 +200,7 @@ async function confirmChanges(
   );
 }
 
-/** Creates the secrets of new logins and writes them to a file. */
+/** Creates the secrets of new logins and writes them to a file. Each task gets its secret in `task.secret`. */
 export async function prepareCredentials(
   {
     loaded: { profile },
@@ -224,7 +225,10 @@ export async function prepareCredentials(
       task.secret = secrets.get(task.inspected.step.identity.name);
 }
 
-/** Records the role ID or user name in a stored profile that lacks it. @returns the line to add to other profiles */
+/**
+ * Records the role ID or user name in a saved profile that lacks it.
+ * @returns the line that the user has to add, if the profile is their own file
+ */
 async function saveLoginName(io: CommandIo, loaded: LoadedProfile): Promise<string | undefined> {
   const { auth, roleId, username } = getVaultSettings(loaded.profile);
   const field = auth === 'approle' ? 'roleId' : 'username';
@@ -237,7 +241,7 @@ async function saveLoginName(io: CommandIo, loaded: LoadedProfile): Promise<stri
   return isWritten ? undefined : `${field}: "${value}"`;
 }
 
-/** With `{host}` if each host has its own login. */
+/** The login name for the profile. It contains the placeholder `{host}` if each host has its own login. */
 function getLoginPattern(profile: Profile): string {
   const [first] = listLogins(profile);
   return first?.shared === false ? `${profile.name}-{host}` : profile.name;

@@ -28,7 +28,7 @@ export interface PrepareCommandOptions {
 
 export interface PrepareRun {
   loaded: LoadedProfile;
-  /** Without the program's name, for the hosts of `--new-host`. */
+  /** The commands that join the hosts of `--new-host`, without the leading `etcd-wizard`. */
   joinCommands: string[];
   /** The profile as typed by the user. */
   name: string;
@@ -61,11 +61,11 @@ export function printSteps(print: (text: string) => void, settings: VaultProfile
 interface Outcome {
   /** The tasks that this run has performed. */
   all: readonly Task[];
-  /** Variables in the credentials file, from this run or an earlier one that may have failed before its report. */
+  /** Names of the variables in the credentials file, also from earlier runs. Undefined if there is no such file. */
   inFile: ReadonlySet<string> | undefined;
-  /** Variables in the state folder, which every run reads. */
+  /** The same for the credentials saved in the state folder, which every run reads. */
   saved: ReadonlySet<string> | undefined;
-  /** A line to add to the profile. */
+  /** A line with the login name, which the user has to add to the profile. */
   missing: string | undefined;
   /** Differing settings that were not changed. */
   skipped: readonly Task[];
@@ -78,17 +78,17 @@ export function reportOutcome(
   outcome: Outcome,
 ): void {
   const { settings, credentialsPath: file } = prepared;
-  const { all, missing, skipped } = outcome;
-  const variables = all.flatMap(({ secret, inspected: { step } }) =>
+  const { all: performedTasks, missing: missingProfileLine, skipped } = outcome;
+  const variables = performedTasks.flatMap(({ secret, inspected: { step } }) =>
     secret !== undefined && step.kind === 'identity' ? [getLoginVariable(settings.auth, step.identity)] : [],
   );
   if (io.flags.json) {
     const credentials = variables.length === 0 ? null : { file, variables };
-    const made = all.map(({ inspected: { step } }) => step.id);
+    const made = performedTasks.map(({ inspected: { step } }) => step.id);
     io.out(formatJsonLine({ ...toJsonDocument(settings, inspectedSteps), made, credentials }));
     return;
   }
-  if (all.length === 0 && skipped.length === 0) io.out(t`Nothing to do: everything already exists.`);
+  if (performedTasks.length === 0 && skipped.length === 0) io.out(t`Nothing to do: everything already exists.`);
   if (skipped.length > 0) {
     io.out(t`Different but left unchanged (use --change-existing to update them):`);
     for (const { inspected } of skipped) io.out(`  ${cleanLine(inspected.step.title)}`);
@@ -97,9 +97,9 @@ export function reportOutcome(
     io.out(
       t`Credentials (${variables.length} ${variables.length === 1 ? t`line` : t`lines`}, provided only once): ${cleanLine(file)}`,
     );
-  if (missing !== undefined) io.out(t`Add under ca.vault in the profile: ${missing}`);
-  // A new mount has no other roles. For an older one only the user knows.
-  const hasCreatedMount = all.some(
+  if (missingProfileLine !== undefined) io.out(t`Add under ca.vault in the profile: ${missingProfileLine}`);
+  // A mount that was just created signs only for this cluster. Whether an existing one does, only the user knows.
+  const hasCreatedMount = performedTasks.some(
     ({ inspected: { step } }) => step.kind === 'mount' && step.mount === fillMount(settings.mount),
   );
   if (hasCreatedMount && !prepared.loaded.profile.ca.dedicated)
@@ -108,7 +108,7 @@ export function reportOutcome(
     );
   const loginsWithoutSecret = listLoginsWithoutSecret(inspectedSteps, settings, outcome);
   if (loginsWithoutSecret.length > 0) io.out(describeEarlierSecrets(loginsWithoutSecret, prepared, outcome));
-  // `vault check` needs every secret, a replay only those that it uses.
+  // `vault check` needs every login's secret. It is not suggested if this run wrote some secrets while others are missing.
   const canCheck = variables.length === 0 || loginsWithoutSecret.length === 0;
   io.out(['', 'Next:', ...listTokenCommands(prepared), ...listNextCommands(prepared, outcome, canCheck)].join('\n'));
 }

@@ -34,6 +34,7 @@ export async function setUpVault(io: CommandIo, loaded: LoadedProfile, name: str
     for (const [index, tasks] of batches.entries()) {
       const plan = toPlan(loaded, tasks);
       run.emit({ type: 'plan', plan });
+      // `continued` presents the second plan as a continuation of the first.
       if (!(await run.interaction.acceptPlan(plan, index > 0 && 'continued')))
         return index === 0
           ? DECLINED
@@ -61,6 +62,7 @@ function listBatches(steps: readonly InspectedStep[]): Task[][] {
   return [select('different', 'change'), select('missing', 'make')].filter((tasks) => tasks.length > 0);
 }
 
+/** Presents the tasks as a plan, only for display and confirmation. `mend` is the action kind for a list of commands. */
 function toPlan(loaded: LoadedProfile, tasks: readonly Task[]): Plan {
   const settings = getVaultSettings(loaded.profile);
   const actions = tasks.flatMap(({ inspected: { step, state }, work }) =>
@@ -84,6 +86,7 @@ function toPlan(loaded: LoadedProfile, tasks: readonly Task[]): Plan {
       remedy: listTokenCommands({ loaded, settings }).map((line) => line.trim()),
     }),
   ]);
+  // A plan must have these fields, but they mean nothing for Vault.
   const resolved = { token: '', versions: {} };
   return { cluster: loaded.profile.name, state: 'new', findings, actions, resolved, unfinished: true };
 }

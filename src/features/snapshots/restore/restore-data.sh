@@ -3,9 +3,12 @@
 ## the flags for `snapshot restore`. At the end it writes the token to the file `ready`, which shows that the data is complete.
 set -u
 LC_ALL=C; export LC_ALL
+## From find-tools.sh: `find_tools` sets $restore to the program that restores, or $missing to the reason why there is none.
+## `plain` runs a program under the account chosen for it, `give` hands a folder to that account, and `free` prints free kB.
 . ../../../hosts/scripts/find-tools.sh
 work=$1 token=$2 sum=$3 size=$4 data=$5
 shift 5
+## `away` deletes the new folder from inside. $made is set once it exists. "@!" marks the error line for the caller.
 away() { cd -P .. && rm -rf -- "./${work##*/}"; }
 fail() { printf '%s\n' "@! $1" >&2; [ -z "$made" ] || away; exit 70; }
 made=
@@ -14,11 +17,13 @@ enter_or_create "${work%/*}" 022 && rm -rf -- "./${work##*/}" && fresh "${work##
 made=yes
 trap 'away; exit 143' HUP INT TERM PIPE
 umask 077
+## $there and $needed are in kB. 131072 kB are 128 MiB for the write-ahead log.
 there=$(free .)
 # The file, the data that is made from it, and its new log.
 needed=$((size * 2 + 131072))
 [ "${there:-0}" -gt "$needed" ] || fail "$((needed / 1024)) MiB are needed in ${work%/*} beside the present data, and $((${there:-0} / 1024)) MiB are free"
 find_tools "$data" || fail "$missing"
+## `box` is the program's working folder.
 mkdir box && cat >box/file.db || fail 'the snapshot could not be stored'
 is=$(sha256sum <box/file.db); [ "${is%% *}" = "$sum" ] || fail 'the snapshot did not arrive whole'
 give box

@@ -15,7 +15,11 @@ import type { SnapshotRevocations } from './check-revocations.ts';
 /** A snapshot cannot grow the CRL beyond this. etcd reads it at every handshake, and it has to fit into one key. */
 const MAX_REVOKED = 1000;
 
-/** @throws WizardError `bad-input` */
+/**
+ * @param known what this computer has saved about the cluster
+ * @returns the revocations that this computer lacks, and the number of entries that are invalid, unusable or over the limit
+ * @throws WizardError `bad-input`
+ */
 export async function readRevocations(
   path: string,
   known: ControllerState,
@@ -46,6 +50,7 @@ const inspectAll = (pems: readonly (string | undefined)[]) =>
  * certificates, and CAs, whose revocation would lock out all of their clients.
  */
 function keepClients(entries: RevokedCertificate[], { ca, issued, formerCas = [] }: ControllerState) {
+  // Without the client CA on this computer, there is nothing to check the entries against.
   if (ca.client === undefined) return entries;
   const memberCertificates = Object.entries(issued).filter(([id]) => /\/(?:server|peer)$/.test(id));
   const protectedSerials = inspectAll([

@@ -44,6 +44,7 @@ export interface RestoreOptions extends CopyReadOptions, RestoreConsents {
 }
 
 /**
+ * @param reference the profile's name or path
  * @returns the exit code, as for `replay`, or with `--dry-run` as for `plan`
  * @throws WizardError
  */
@@ -72,6 +73,7 @@ export async function restoreFromFile(
     options,
     questions: await createInteraction(io),
   });
+  // The path may be a copy of a member's data directory, which is converted into a snapshot first.
   const copiedData = await findCopiedData(resolvePath(io, file), profile);
   if (copiedData !== undefined) {
     const { outcome } = await runWithFrontend(io, profile.name, async (run) => {
@@ -106,14 +108,15 @@ export async function buildRequest(
   const request = { profile: loaded, profileName: reference, takeOver, operation: createRestore(restore) };
   return {
     ...request,
+    // Wraps `converge`, which plans and applies. A restore may have to replace the CA, either by choice or after an offer.
     async around(converge, run) {
       if (restore.isServing && !restore.isConfirmed && asks) {
-        if (!(await run.interaction.typeName(name, describeLoss(name, restore)))) return DECLINED;
+        if (!(await run.interaction.typeName(name, describeDataLoss(name, restore)))) return DECLINED;
         restore.isConfirmed = true;
       }
       const context = { io, options, run };
-      const chosen = (await withChosenCa(request, context)) ?? request;
-      const { outcome, summary, plan } = await convergeWithOffer(chosen, context, converge);
+      const requestWithCa = (await withChosenCa(request, context)) ?? request;
+      const { outcome, summary, plan } = await convergeWithOffer(requestWithCa, context, converge);
       return { outcome, summary: [...summary, ...(outcome === 'healthy' ? listNextSteps(plan) : [])] };
     },
   };
@@ -130,19 +133,21 @@ export async function prepareRestore(
   reference: string,
   options: RestoreOptions & { file: string },
 ): Promise<RestoreRequest> {
+  // `--over` confirms the restore by naming the cluster.
   const { file, over } = options;
-  const { profile, file: profileFile, stored, path: profilePath } = loaded;
+  const { profile, file: profileFile, stored: isSavedProfile, path: profilePath } = loaded;
   if (over !== undefined && over !== profile.name)
     throw new WizardError('usage', t`--over specifies ${over}, but the cluster is named ${profile.name}.`);
-  if (!stored && profileFile.etcd?.token !== undefined)
+  if (!isSavedProfile && profileFile.etcd?.token !== undefined)
     throw new WizardError('bad-input', t`${profilePath} sets the cluster’s token, which a restore replaces.`, {
       why: t`This is your own file, so the wizard does not change it.`,
       next: [t`Remove the "token" line under etcd from the file, then run the same command again.`],
     });
-  const opened = await openSnapshot(io, loaded, reference, file, options, inspectSnapshotFile);
-  const { path, command, found: snapshot, state, known } = opened;
+  const checkedFile = await openSnapshot(io, loaded, reference, file, options, inspectSnapshotFile);
+  const { path, command, snapshot, state, known } = checkedFile;
   const prepared = await prepareSnapshot({ ...snapshot, path }, profile, io.signal);
-  // If keys are renamed, a restore that release 1.1.0 began has another checksum. It then starts over, which is safe.
+  // `known.restore` is this computer's note of an unfinished restore. If etcd-wizard 1.1.0 wrote it and the preparation renames
+  // keys, the checksums differ. The restore then starts over, which is safe.
   const interrupted = known.restore?.checksum === prepared.checksum ? known.restore : undefined;
   const at = parseSnapshotName(basename(path))?.at.getTime();
   return {
@@ -169,6 +174,7 @@ export async function prepareRestore(
   };
 }
 
+/** A new value for etcd's `initial-cluster-token`. */
 export const createToken = ({ name }: Profile): string => `${name}-${randomBytes(4).toString('hex')}`;
 
 /** The quick checks that the app runs before it starts a restore. @throws WizardError as a restore does */
@@ -206,11 +212,11 @@ async function openSnapshot<File extends SnapshotContent>(
   read: (path: string) => Promise<File>,
 ) {
   const path = resolvePath(io, file);
-  const found = await read(path);
+  const snapshot = await read(path);
   const state = new ClusterState(io.paths.state, profile.name);
   const command = formatRestoreCommand(reference, path, options);
-  if (!options.otherCluster) await assertOwnData(found, { profile, state, path, command });
-  return { path, found, state, known: await state.read(), command };
+  if (!options.otherCluster) await assertOwnData(snapshot, { profile, state, path, command });
+  return { path, snapshot, state, known: await state.read(), command };
 }
 
 /** Whether the cluster is serving, and its revision, by a direct connection. The plan checks again through the hosts. */
@@ -222,7 +228,7 @@ async function readCurrentRevision(
   return present === undefined ? {} : { isServing: true, present };
 }
 
-const describeLoss = (name: string, { revision, at }: RestoreRequest): string =>
+const describeDataLoss = (name: string, { revision, at }: RestoreRequest): string =>
   t`${name} is working. A restore resets its data to revision ${revision}${at === undefined ? '' : `, ${formatMoment(new Date(at))}`}: every later change is lost.`;
 
 /** Members in the snapshot that the profile no longer has. */
@@ -235,6 +241,7 @@ function listLeftOut(content: SnapshotContent, { hosts }: Profile): LostHost[] {
   });
 }
 
+/** Findings about revisions that clients have already seen. Their remedies apply after the restore. */
 const RESTART_FINDINGS = ['revision-bump', 'revision-repeats', 'watchers-miss-changes'];
 
 /** Repeats the plan's advice that still matters after the restore, for the summary. */

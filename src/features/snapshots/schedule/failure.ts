@@ -31,7 +31,9 @@ export function findSnapshotFailure(
   const last = readLastResult(result);
   if (last === undefined) return t`Not set up yet; apply the settings (replay).`;
   if (last.state !== 'ok') return last.text;
+  // Before the first snapshot, the age counts from the timer's last result.
   const { at } = readHostSnapshot(result) ?? last;
+  // One missed snapshot is tolerated. The interval and the grace period are in seconds.
   const allowedAgeMs = (2 * getSnapshotInterval(settings) + GRACE.snapshot) * 1000;
   if (now > at + allowedAgeMs) return t`Its timer has not run since ${formatMoment(new Date(at))}.`;
   return undefined;

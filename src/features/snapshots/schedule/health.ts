@@ -17,12 +17,14 @@ export function createSnapshotCheck(
 ): FeatureCheck {
   const check = createTimerCheck(profile, connections, {
     timer: SNAPSHOTS,
+    // Further result files to read: that of the off-site copies.
     more: settings.copies ? [COPIES.result] : [],
     findFailure: (result, now) => findSnapshotFailure(result, settings, now),
     findLast: (result) => readHostSnapshot(result)?.at,
   });
   return async () => {
-    const { results, failures, lastAt, unknown } = await check();
+    // `results` has the text of the result files by host. `lastAt` is the time of the newest snapshot.
+    const { results, failures, lastAt, unknown: uncheckedReason } = await check();
     const copies = new Map(
       [...results].flatMap(([host, text]) => {
         const result = readCopyResult(text);
@@ -39,7 +41,7 @@ export function createSnapshotCheck(
         text: t`its host is not taking snapshots. ${why}`,
       })),
       successes: [...describeSave(lastAt), ...describeCopy(findNewestCopy(copies.values()))],
-      unchecked: unknown && t`could not check whether the hosts take snapshots: ${unknown}`,
+      unchecked: uncheckedReason && t`could not check whether the hosts take snapshots: ${uncheckedReason}`,
       warnings: copyFailure ? [t`no recent off-site copy. ${copyFailure}`] : [],
     };
   };

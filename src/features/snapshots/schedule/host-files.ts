@@ -51,16 +51,17 @@ function renderFiles(
 ): HostTimerFiles {
   const { copies } = snapshots;
   const { trust, certificates, dataDir } = getLayout(profile, { name: host, init });
-  const every = getSnapshotInterval(snapshots);
+  const intervalSeconds = getSnapshotInterval(snapshots);
   // This number spreads the hosts' schedules. It looks random, but is the same in every run.
   const hostHash = Number.parseInt(sha256(host).slice(0, 8), 16);
+  // These become shell variables of the backup script.
   const settings = {
     folder: getSnapshotFolder(profile.name, snapshots),
     prefix: `${profile.name}-${host}`,
-    every,
+    every: intervalSeconds,
     // The offset is in whole hours, because the timer runs hourly. With the hosts spread out, the cluster's newest snapshot is
     // more recent.
-    offset: (hostHash % (every / 3600)) * 3600,
+    offset: (hostHash % (intervalSeconds / 3600)) * 3600,
     keep: snapshots.keep,
     // The script also searches the usual folders for etcd's programs.
     programs: posix.dirname(profile.etcd.program ?? '/usr/local/bin/etcd'),
@@ -71,6 +72,7 @@ function renderFiles(
     ...certificates.client,
     ...(copies && describeCopies(profile.name, copies)),
   };
+  // If the copies go to a disk on the host, the job must be allowed to write there too.
   const copyDisk = copies && parseCopyPlace(copies.to)?.kind === 'disk' ? [copies.to] : [];
   const header = renderHeader(profile.name);
   const starter = renderStarter(SNAPSHOTS, {
@@ -83,8 +85,8 @@ function renderFiles(
     delayReason: 'The hosts of a cluster do not save theirs in the same moment.',
     limits: {
       writes: [settings.folder, ...copyDisk],
-      // The script runs programs that other accounts could replace under a separate account, in a mount namespace. That needs
-      // these.
+      // If an account other than root could replace etcd's programs, the script runs them under a separate account, in a mount
+      // namespace. That needs these capabilities.
       capabilities: [
         'CAP_CHOWN',
         'CAP_DAC_OVERRIDE',
@@ -96,6 +98,7 @@ function renderFiles(
         'CAP_SYS_PTRACE',
       ],
     },
+    // In seconds: up to half an hour.
     delay: hostHash % 1800,
   });
   const lines = Object.entries(settings).map(([key, value]) => `${key}=${quote(String(value))}`);
@@ -111,8 +114,8 @@ function renderFiles(
 }
 
 /**
- * The command that deletes the destination's login after copies were turned off. Their password stays, because this may be the
- * last place that has it.
+ * The command that deletes the destination's login, if the host's current settings still have off-site copies. The password of
+ * the copies stays, because this host may be the last place that has it.
  */
 const forgetLogin = (present: HostFacts['files']): string[] =>
   /^copy_to=/m.test(present[SNAPSHOTS.settings]?.content ?? '')

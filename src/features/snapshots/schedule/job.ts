@@ -84,6 +84,7 @@ async function listCopyFiles(context: ApplyContext, host: string): Promise<Remot
   ];
 }
 
+/** Starts the off-site copies on one host. @throws WizardError also if the destination is a disk that no host has mounted */
 async function beginCopies(context: ApplyContext, host: string): Promise<void> {
   const { transports, signal, profile } = context;
   const to = profile.snapshots?.copies?.to;
@@ -101,7 +102,8 @@ async function beginCopies(context: ApplyContext, host: string): Promise<void> {
       transport.exec('cat -- "$1"', { args: [COPIES.result], signal, label }),
     ),
   );
-  // Only the last host to be set up sees the results of all.
+  // The state `absent` means that a host lacks the destination disk. Hosts that are not set up yet have no result, so only the
+  // last host can find that all of them lack it.
   const hasAllResults = results.length === profile.hosts.length;
   if (hasAllResults && results.every(({ stdout }) => readCopyResult(stdout.toString())?.state === 'absent'))
     throw new WizardError('remote', t`No host has a separate disk mounted at ${to}, so nothing is copied.`, {
@@ -109,7 +111,7 @@ async function beginCopies(context: ApplyContext, host: string): Promise<void> {
     });
 }
 
-/** The last piece of work that each run has queued. */
+/** For each run, a promise that resolves when its queued work has ended. */
 const QUEUES = new WeakMap<ApplyContext, Promise<void>>();
 
 /** Runs the hosts' work one after another. Two hosts that initialize restic's repository at once would corrupt it. */

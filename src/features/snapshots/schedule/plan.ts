@@ -46,7 +46,8 @@ declare module '../../../plan/input.ts' {
 export const SAVE_SCRIPT = posix.join(SNAPSHOTS.folder, 'save.sh');
 
 /**
- * @param keepsPassword set if backups end on all hosts, which may be the last place that has the password of the off-site copies
+ * @param keepsPassword set if backups end on all hosts. The password of the off-site copies then stays on the host, because it may
+ *   exist nowhere else.
  */
 function planRemoval(host: JobHost, why: string, keepsPassword: boolean): Action[] {
   const settings = host.facts.files[SNAPSHOTS.settings]?.content ?? '';
@@ -56,9 +57,10 @@ function planRemoval(host: JobHost, why: string, keepsPassword: boolean): Action
     title: t`turn off scheduled backups`,
     why: folder === undefined ? why : t`${why} Existing snapshots stay in ${folder}.`,
   };
-  if (folder === undefined || !/^copy_to=/m.test(settings)) return planTimerRemoval(SNAPSHOTS, host, removal);
+  const hasCopies = /^copy_to=/m.test(settings);
+  if (folder === undefined || !hasCopies) return planTimerRemoval(SNAPSHOTS, host, removal);
   const password = `${folder}/copies-password`;
-  // On a host that leaves, the password would open all future copies.
+  // A host that leaves the cluster must not keep the password, which also decrypts future copies.
   if (!keepsPassword) return planTimerRemoval(SNAPSHOTS, host, { ...removal, cleanup: [`rm -f ${password}`] });
   return planTimerRemoval(SNAPSHOTS, host, {
     ...removal,
@@ -72,6 +74,7 @@ function planHostSnapshots(cluster: ClusterView, view: HostView): Action[] {
   const { profile, hostSnapshots, copySecrets } = cluster.input;
   const { name, facts, layout } = view;
   const { snapshots } = profile;
+  // An etcd that is embedded in another program, such as k3s, gets no backup job.
   if (layout.kind === 'embedded') return [];
   if (snapshots === undefined) return planRemoval(view, t`The profile does not enable them.`, true);
   const wantedFiles = hostSnapshots?.[name];
@@ -107,13 +110,14 @@ function explainSetup(
   lastResult: ReturnType<typeof readLastResult>,
   copiesReason: string | undefined,
 ): string {
+  // `unready`: the job's first run, during its setup, failed.
   if (lastResult?.state === 'unready') return t`The last attempt failed. ${lastResult.text}`;
   if (staleFiles.length > 0 || !isSetUp(lastResult))
     return explainUpdate(staleFiles, lastResult) ?? t`Enabled in the profile (snapshots).`;
   return copiesReason ?? t`Its timer is stopped or disabled.`;
 }
 
-/** A failed backup is only a warning, because the cluster works. A host without the timer needs none: this plan sets it up. */
+/** A failed backup is only a warning, because the cluster works. A host without the timer gets no warning: this plan sets it up. */
 const checkHostSnapshots: Check = ({ input: { profile, now }, hosts }) =>
   hosts.flatMap(({ name, facts }) => {
     const result = facts.files[SNAPSHOTS.result]?.content;

@@ -37,6 +37,7 @@ export async function buildRequest(
 ): Promise<OperationRequest> {
   if (others.keepCopies !== undefined && copyTo === undefined && loaded.file.snapshots?.copies === undefined)
     throw new WizardError('usage', t`--keep-copies requires --copy-to: off-site copies are not set up yet.`);
+  // `to` is undefined unless this command sets the destination.
   const { to, alias } = copyTo === undefined ? {} : await resolveCopyPlace(copyTo, io.environment);
   const options = { ...others, copyTo: to };
   const apply = (file: ProfileFile) => withSchedule(file, options);
@@ -55,6 +56,7 @@ export async function buildRequest(
   const baseOperation = {
     owns: ownFields('snapshots'),
     resume,
+    // The run may do nothing that a plain `replay` may not.
     allowed: {},
     headline: () => headline,
     unchangedHeadline: headline,
@@ -63,9 +65,11 @@ export async function buildRequest(
     operation: baseOperation,
     profile: { ...loaded, profile },
     profileName: reference,
+    // The edited profile is saved once the user accepts the plan.
     edit: { apply, when: 'planned' },
     // A placeholder, so that the plan shows the setup without asking for the secret.
     ...(options.dryRun && { copySecrets: { password: '' } }),
+    // Wraps `converge`, which plans and applies, to get the secrets for off-site copies first and add hints afterwards.
     async around(converge, run) {
       const { copies } = profile.snapshots ?? {};
       const areBackupsOn = ({ outcome }: RunEnd) => outcome !== 'declined' && profile.snapshots !== undefined;
@@ -75,9 +79,10 @@ export async function buildRequest(
         const end = await converge(request, run);
         return { outcome: end.outcome, summary: [...end.summary, ...(areBackupsOn(end) ? listHint : [])] };
       }
-      const isKnown = loaded.file.snapshots !== undefined;
-      const place = { profile, to: copies.to, alias, isKnown, options };
-      return withCopyAccess(io, place, run, async ({ secrets, file: passwordFile, grant }) => {
+      const hadBackups = loaded.file.snapshots !== undefined;
+      const destination = { profile, to: copies.to, alias, isKnown: hadBackups, options };
+      return withCopyAccess(io, destination, run, async ({ secrets, file: passwordFile, grant }) => {
+        // `grant` gives the hosts access to the destination.
         const operation = { ...baseOperation, begin: grant };
         const end = await converge({ ...request, copySecrets: secrets, operation }, run);
         // A run without changes never calls `begin`, but the destination may have lost the hosts' key.
@@ -100,13 +105,14 @@ function formatResume(reference: string, { every, keep, directory, off }: Schedu
   return quoteAll(['etcd-wizard', 'snapshot', 'schedule', reference, ...(off ? ['--off'] : flags)]);
 }
 
-/** @param copyTo the place for off-site copies, if the user has just set it */
+/** @param copyTo the destination of off-site copies, if the user has just set it */
 function describeSchedule(snapshots: SnapshotSettings | undefined, copyTo: string | undefined): string {
   if (snapshots === undefined) return t`Scheduled backups are off.`;
   if (copyTo !== undefined) return snapshots.copies ? t`Off-site copies are on.` : t`Off-site copies are off.`;
   return snapshots.every === '1d' ? t`Daily backups are on.` : t`Backups are on, every ${snapshots.every}.`;
 }
 
+/** The flags of profile fields, where the names differ. For error messages. */
 const FLAGS: Readonly<Record<string, string>> = {
   'snapshots.copies.to': '--copy-to',
   'snapshots.copies.keep': '--keep-copies',

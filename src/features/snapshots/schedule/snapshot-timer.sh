@@ -11,6 +11,11 @@ state=$PWD
 . ./settings
 . ../../../hosts/scripts/enter.sh
 . ../../../hosts/scripts/find-tools.sh
+## From find-tools.sh: `find_tools` sets $etcdctl, $restore (reads snapshot files), $as (not empty if they run under another
+## account) or $missing (the error). `plain` runs them, `give` hands a folder to their account, and `free` prints free kB.
+## $how: `first` during setup, `now` by hand, empty from the timer. $work: the temporary folder. $unread: why etcd cannot read the
+## new snapshot. $saved, $bytes, $file: time, size and path of the newest good snapshot, read from the result file `last`.
+## $said always holds the output of the latest command.
 how=${1-} work= unread= saved= bytes= file=
 { { read -r _ && read -r _ saved bytes file; } <last; } 2>/dev/null
 if [ -z "$file" ]; then
@@ -31,12 +36,14 @@ report() {
   [ -n "${INVOCATION_ID-}" ] || logger -t @SNAPSHOTS_UNIT@ -- "$2" 2>/dev/null
 }
 fail() { if [ "$how" = first ]; then report unready "$1"; else report failed "$1"; fi; exit 1; }
+## The last error line of the program that `within` ran.
 why() { grep . errors | tail -n 1 | cut -c 1-300; }
 . ../../../hosts/scripts/is-busy.sh
 
 if [ -z "$how" ]; then
   ! is_busy || exit 0
   now=$(date +%s)
+## Time is cut into periods of $every seconds, shifted by $offset. Nothing is due if this period already has a snapshot.
   [ ! -f "$file" ] || [ $(((now + offset) / every)) -ne $(((saved + offset) / every)) ] || exit 0
 fi
 
@@ -73,6 +80,7 @@ done
 said=$(mkdir -- "./.$prefix.$$" 2>&1) && cd -P -- "./.$prefix.$$" || fail "$folder cannot be written to: $said"
 work=.$prefix.$$
 
+## Deletes the oldest snapshots, so that $keep remain.
 prune() {
   day='[0-9][0-9][0-9][0-9][0-9][0-9][0-9][0-9]' time='[0-9][0-9][0-9][0-9][0-9][0-9]'
   set -- "../$prefix"-${day}T${time}Z-r*-*.db
@@ -119,6 +127,7 @@ stamp=$(date -u +%Y%m%dT%H%M%SZ) now=$(date +%s)
 ask snapshot save db >/dev/null || fail "The member did not send its data: $(why)"
 said=$(within "$restore" snapshot status db -w json) || unread=$(why)
 mv -- box/db . && [ -f db ] && [ ! -h db ] && chown -h 0:0 db || fail 'The data did not arrive whole'
+## etcd appends a SHA-256 of 32 bytes to the database, whose size is a multiple of 512.
 size=$(($(wc -c <db)))
 sum=$(head -c $((size - 32)) db | sha256sum)
 [ $((size % 512)) -eq 32 ] && [ "${sum%% *}" = "$(tail -c 32 db | od -An -v -tx1 | tr -d ' \n')" ] ||

@@ -21,7 +21,7 @@ export async function readLastBackup(io: CommandIo, name: string): Promise<Backu
       return ['ok', field === 'copy' ? t`Last off-site copy: ${when}.` : t`Last backup: ${when}.`];
     }),
     ...failures.map(({ member, why }): BackupFact => ['warn', `${member}: ${why}`]),
-    ...[warnings, unchecked || []].flat().map((text): BackupFact => ['warn', capitalize(text)]),
+    ...[...warnings, ...(unchecked ? [unchecked] : [])].map((text): BackupFact => ['warn', capitalize(text)]),
   ];
   return facts.length > 0 ? facts : [['note', t`No host has reported a backup yet.`]];
 }
