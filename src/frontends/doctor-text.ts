@@ -7,7 +7,7 @@ import type { Matrix } from '../doctor/report/matrix.ts';
 import { type ReportSection, text } from '../doctor/report/sections.ts';
 
 /** Where a screen offers a key for more details, plain text names the flag. */
-const nameFlag = (section: ReportSection): ReportSection =>
+const withVerboseHint = (section: ReportSection): ReportSection =>
   section.kind === 'more' ? text(t`${section.text}: --verbose`) : section;
 
 /**
@@ -20,7 +20,7 @@ export const formatDiagnosis = (
   cells = Number.POSITIVE_INFINITY,
 ): string[] =>
   [
-    ...renderSections(sections.map(nameFlag), cells + 1, Number.POSITIVE_INFINITY),
+    // The renderers begin each line with a margin of one column. They get one more cell, and `slice` drops it again.
+    ...renderSections(sections.map(withVerboseHint), cells + 1, Number.POSITIVE_INFINITY),
     ...(matrices.length === 0 ? [] : [BLANK, ...renderMatrices(matrices, cells + 1)]),
-    // `slice` drops the first column, which is the screen's margin.
   ].map((line) => toText(line).slice(1).trimEnd());

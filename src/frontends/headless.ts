@@ -53,7 +53,7 @@ export const SECRETS: Record<SecretKind, { what: string; flags: string[] }> = {
   'copy-login': { what: t`The S3 access key`, flags: ['--copy-login-file FILE'] },
 };
 
-/** Gets the prompts that no flag has answered. Each fails with `no-terminal` (exit code 64) and names its flag. */
+/** Handles the prompts that no flag has answered. Each fails with `no-terminal` (exit code 64) and names its flag. */
 export const REFUSE_PROMPTS: Interaction = {
   acceptPlan: () => Promise.reject(createMissingAnswerError(t`The plan requires confirmation.`, ['--yes'])),
   typeName: (cluster) =>
@@ -83,6 +83,7 @@ export const REFUSE_PROMPTS: Interaction = {
     const { what, flags } = SECRETS[kind];
     const why = t`Prompt: ${prompt}.`;
     return Promise.reject(
+      // `retry` means that the secret from a file or the environment was already tried.
       retry
         ? new WizardError(kind === 'sudo-password' ? 'privilege' : 'authentication', t`${what} was rejected.`, {
             why,
@@ -106,7 +107,7 @@ const createMissingAnswerError = (what: string, flags: string[], why?: string): 
 export const toEventJson = (event: RunEvent) =>
   event.type === 'plan' ? { ...event, plan: toPlanJson(event.plan) } : event;
 
-/** The only function that prints JSON: one line, with hostile characters in strings escaped and without secrets. */
+/** The only function that prints JSON: one line, with control characters in strings escaped and without secrets. */
 export function formatJsonLine(value: unknown): string {
   return JSON.stringify(value, (_key, inner: unknown) =>
     typeof inner === 'string' ? clean(hideSecrets(inner)) : inner,

@@ -26,11 +26,9 @@ export interface GlobalFlags {
   logFile?: string;
 }
 
-/**
- * Secrets from files or from the environment, from which they are removed at start. `accepted`: passwords that hosts
- * accepted.
- */
+/** Secrets from files or from environment variables. Those variables are removed at start. */
 export interface Secrets {
+  /** Passwords that hosts have accepted. */
   accepted?: AcceptedSecrets;
   sudoPassword?: string;
   sshPassword?: string;
@@ -54,9 +52,9 @@ export interface HealthAccess {
 export interface ClientAccess {
   /** With the signal of the run. */
   io: CommandIo;
-  /** With all members, also those that a change of members leaves out because they are down. */
+  /** Has all members, even if the run itself skips some that are down. */
   profile: Profile;
-  /** As typed by the user. */
+  /** The profile's name or path, as typed by the user. */
   profileName: string;
   state: ClusterState;
   connect: ConnectOptions;
@@ -64,6 +62,7 @@ export interface ClientAccess {
 
 /** What the registered features add to every run. The engine gets it from here, and imports no feature. */
 export interface FeatureHooks {
+  /** The kinds of operations that are recorded while they run, so that an interrupted one can be reported. */
   journalKinds: JournalKinds;
   loadJobs(): Promise<HostJob[]>;
   createClientUpdater(access: ClientAccess, operation: Operation): Promise<ClientUpdater | undefined>;
@@ -72,11 +71,11 @@ export interface FeatureHooks {
 
 export interface CommandIo {
   /**
-   * Data for scripts: whole lines, already escaped. A terminal gets them wrapped, except `as-is`: files and finished
-   * layouts.
+   * Prints whole lines, already escaped, to standard output. On a terminal they are wrapped, unless `as-is` is given,
+   * as for file contents and text that is already laid out.
    */
   out(text: string, wrapping?: 'as-is'): void;
-  /** Progress, warnings and errors; as `out`. */
+  /** Like `out`, but to standard error: progress, warnings and errors. */
   err(text: string, wrapping?: 'as-is'): void;
   stdin: NodeJS.ReadStream;
   stdout: NodeJS.WriteStream;
@@ -91,15 +90,15 @@ export interface CommandIo {
   /** Secrets for the CA that were typed in the wizard; the following run uses them again. */
   remembered?: RememberedSecrets;
   /**
-   * The host that the user has just reported as stolen. No login goes to it, and an accepted plan records that
-   * permanently.
+   * The host that the user has just reported as stolen. The program does not log in to it. Once the user accepts the
+   * plan, the host is recorded as stolen for later runs too.
    */
   stolen?: { cluster: string; profileName: string; host: Pick<ProfileHost, 'name' | 'address' | 'ssh'> };
   /** Aborted by the first Ctrl-C, SIGTERM or SIGHUP. */
   signal: AbortSignal;
   /** Runs another command of this program with the same global flags. @returns its exit code */
   runCommand?(args: readonly string[], io?: CommandIo): Promise<number>;
-  /** Adds the typed flags for passwords and logins to a line that repeats the command. */
+  /** Adds this invocation's password and login flags to a suggested command that retries it. */
   completeRetry?(line: string): string;
   /**
    * Opens the app's doctor on a pasted error.

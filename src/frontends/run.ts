@@ -21,6 +21,7 @@ export async function canUseInk(io: CommandIo): Promise<boolean> {
  * @throws the run's error, after the front end has closed
  */
 export async function runWithFrontend(io: CommandIo, title: string, start: StartRun): Promise<RunEnd> {
+  // Inside the app, its run screen is the front end.
   if (io.appRun !== undefined) {
     const { onEnd, ...run } = io.appRun;
     const end = await start(run);
@@ -99,12 +100,13 @@ export async function createInteraction(
   if (io.interactive && !io.flags.json) {
     const { createPlainInteraction } = await import('./plain/interaction.ts');
     const interaction = answerFromFlags(io, createPlainInteraction(io));
+    // Secrets that were typed in the wizard are not asked for again.
     return io.remembered?.wrap(interaction) ?? interaction;
   }
   return answerFromFlags(io, (await import('./headless.ts')).REFUSE_PROMPTS);
 }
 
-/** Answers prompts from flags and files where possible. A secret that was rejected is passed on to `interaction`. */
+/** Answers prompts from flags and files where possible. If such a secret was rejected, `interaction` asks for another. */
 function answerFromFlags(io: Pick<CommandIo, 'flags' | 'secrets'>, interaction: Interaction): Interaction {
   const { sudoPassword, sshPassword, caPassphrase } = io.secrets;
   const givenSecrets: Partial<Record<Parameters<Interaction['secret']>[0]['kind'], string>> = {

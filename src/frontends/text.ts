@@ -89,6 +89,7 @@ function describeEvent(event: RunEvent, titles: ReadonlyMap<string, string>, ver
       const mark = { command: '$', stdout: '|', stderr: '!' }[event.stream];
       return verbose ? [`  ${formatPlace(event.host)} ${mark} ${event.line}`] : [];
     }
+    // The result of verifying one connection or request.
     case 'proof': {
       // Unchecked connections are reported once at the end.
       if (event.outcome !== 'failed' && !verbose) return [];
@@ -117,6 +118,7 @@ export function formatHealth(health: ClusterHealth): string[] {
   const symbol = { healthy: '●', degraded: '▲', 'no-quorum': '✗', unknown: '?' }[health.state];
   const leader = health.leader === undefined ? '' : t`   leader ${cleanLine(health.leader)}`;
   const term = health.term === undefined ? '' : t`   term ${health.term}`;
+  // Set if members serve, but this computer reaches them only over SSH.
   const detour = describeDetour(health);
   const state = detour === undefined ? `${symbol} ${HEALTH_STATES[health.state]}` : `▲ ${detour}`;
   return [
@@ -129,10 +131,10 @@ export function formatHealth(health: ClusterHealth): string[] {
 
 function toHealthRow(member: MemberHealth, health: ClusterHealth): string[] {
   const { sample } = member;
-  const failed = isOutOfContact(member, health) ? t`unknown` : t`down`;
+  const stateIfNotUp = isOutOfContact(member, health) ? t`unknown` : t`down`;
   return [
     cleanLine(member.name),
-    member.up ? t`up` : failed,
+    member.up ? t`up` : stateIfNotUp,
     MEMBER_ROLES[member.role],
     sample.latencyMs === undefined ? '-' : `${sample.latencyMs.toFixed(1)} ms`,
     sample.raftIndex === undefined ? '-' : `${sample.raftIndex}${member.lag ? ` (-${member.lag})` : ''}`,

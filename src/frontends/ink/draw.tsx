@@ -19,6 +19,10 @@ export type InkIo = Pick<CommandIo, 'stdin' | 'stdout' | 'signal'> & {
   flags: Pick<CommandIo['flags'], 'color' | 'refresh'>;
 };
 
+/** How often the app polls the cluster's health. A serial line is slow to redraw. */
+const POLL_INTERVAL_MS = 2000;
+const SERIAL_POLL_INTERVAL_MS = 5000;
+
 export function renderAppScreen(
   services: AppServices,
   io: InkIo,
@@ -34,7 +38,7 @@ export function renderAppScreen(
       messages={messages}
       onInterrupt={() => raiseInterrupt(() => leave({ messages: [] }))}
       onExit={leave}
-      interval={Math.max(capabilities.isSerial ? 5000 : 2000, capabilities.refreshMs)}
+      interval={Math.max(capabilities.isSerial ? SERIAL_POLL_INTERVAL_MS : POLL_INTERVAL_MS, capabilities.refreshMs)}
     />
   ));
 }
@@ -104,6 +108,7 @@ export async function renderRun(
 
 /**
  * Shows a component tree in the terminal.
+ * @param keepLastFrame leaves the last output in the terminal after closing
  * @param build creates the tree; calling `leave` closes it
  * @returns the value passed to `leave`.
  * @throws errors of the components
@@ -128,7 +133,7 @@ async function renderUntilExit<T>(
   return outcome.result;
 }
 
-/** Treats the Ctrl-C key like SIGINT: the program decides what the second one means. */
+/** Treats the Ctrl-C key like SIGINT, so that the program's signal handler decides. Without a handler, calls `otherwise`. */
 function raiseInterrupt(otherwise: () => void): void {
   if (process.listenerCount('SIGINT') > 0) process.emit('SIGINT');
   else otherwise();

@@ -11,6 +11,7 @@ import type { InkIo, PaneEnd } from './draw.tsx';
 let isLoaded = false;
 
 async function loadInk({ stdin, stdout, flags }: InkIo) {
+  // Ink's layout engine is WebAssembly, which fails to load under a tight memory limit.
   if (!isLoaded) assertWasmFits();
   isLoaded = true;
   const capabilities = prepareTerminal(flags, { env: process.env, stdin, stdout });

@@ -9,6 +9,7 @@ import type { Prompter } from './prompter.ts';
 /** Hosts connect in parallel, so their keys arrive within a moment. A later one gets its own prompt. */
 const GATHER_MS = 1000;
 
+/** @param enqueue runs prompts one at a time @returns a function that resolves to whether the user trusts the key */
 export function createChangedKeyPrompt(prompter: Prompter, enqueue: Queue): (key: ChangedHostKey) => Promise<boolean> {
   let batch: { keys: ChangedHostKey[]; answer: Promise<boolean> } | undefined;
   return (key) => {
@@ -28,11 +29,16 @@ export function createChangedKeyPrompt(prompter: Prompter, enqueue: Queue): (key
 
 async function ask(prompter: Prompter, given: readonly ChangedHostKey[]): Promise<boolean> {
   const keys = given.toSorted((one, other) => one.host.localeCompare(other.host, 'en', { numeric: true }));
-  const { title, why, labels, steps } = describeKeyPrompt(keys);
+  const {
+    title,
+    why,
+    labels: [oldLabel, newLabel],
+    steps,
+  } = describeKeyPrompt(keys);
   prompter.print('', cleanLine(title));
   prompter.printText(why);
   for (const { host, old, fingerprint } of keys)
-    prompter.print(cleanLine(host), `  ${labels[0]} ${old.fingerprint}`, `  ${labels[1]} ${fingerprint}`);
+    prompter.print(cleanLine(host), `  ${oldLabel} ${old.fingerprint}`, `  ${newLabel} ${fingerprint}`);
   for (const { text, commands } of steps) prompter.print(text, ...commands.map((each) => `  ${cleanLine(each)}`));
   for (;;) {
     // The remaining lines of a paste must not answer this.

@@ -32,6 +32,7 @@ export function createPlainInteraction(io: Parameters<typeof createPrompter>[0])
   /** Whether to install the user's SSH key. It is asked once, for all hosts. */
   let usesKey: boolean | undefined;
   return {
+    // A person reads each plan before it is applied.
     readsPlans: true,
     acceptPlan(plan, changed) {
       const question = changed === true ? t`The hosts have changed. Apply the new plan?` : t`Apply this plan?`;
@@ -67,6 +68,7 @@ export function createPlainInteraction(io: Parameters<typeof createPrompter>[0])
       enqueue(async () => {
         const typed = await askSecret(prompter, question);
         // With --yes there is no question about the key, and no key is installed: the flag does not cover that.
+        // `answerKeyOffer` takes a callback for the result to install the key, or undefined to decline.
         if (typed !== undefined && question.answerKeyOffer && !io.flags?.yes) {
           usesKey ??= await prompter.confirm(
             t`Use an SSH key from now on instead of a password?`,
@@ -93,6 +95,7 @@ async function askSecret(
   if (retry) prompter.print(t`That was not accepted; try again.`);
   const typed = await ask();
   if (typed !== '' || mayBeEmpty) return typed;
+  // Without its password the whole host is skipped, so an empty answer to those prompts is asked once more.
   if (kind !== 'ssh-password' && kind !== 'sudo-password') return undefined;
   prompter.printText(t`Type the password, or press Enter again to skip this host.`);
   return (await ask()) || undefined;

@@ -41,6 +41,7 @@ export class LineSource {
     this.#streams = streams;
   }
 
+  /** Uses these streams and their signal from now on, and keeps the buffered lines. */
   with(streams: LineStreams): this {
     this.#streams = streams;
     return this;
@@ -86,6 +87,7 @@ export class LineSource {
         return undefined;
       });
       const isAlone = this.#bufferedLines.length === 0 && this.#partialLine === '';
+      // An empty line that arrives alone was typed, not pasted. It ends the text, or is ignored before the text begins.
       if (line === undefined || (line === '' && isAlone && lines.length > 0)) return lines.join('\n');
       if (line !== '' || !isAlone) lines.push(line);
       for (const each of this.#bufferedLines.splice(0)) lines.push(each);
@@ -128,29 +130,29 @@ export class LineSource {
         this.#bufferedLines.push(...lines);
         finish();
       };
-      let done = false;
+      let isDone = false;
       const onAbort = () => {
-        done = true;
+        isDone = true;
         output.write('\n');
         closeAnd(() => reject(createPromptInterruptedError()));
       };
-      const once = (finish: () => void) => {
-        if (done) return;
-        done = true;
+      const finishOnce = (finish: () => void) => {
+        if (isDone) return;
+        isDone = true;
         setImmediate(() => closeAnd(finish));
       };
       reader.on('line', (line) => {
         lines.push(removePasteMarks(line));
-        once(() => resolve(this.#bufferedLines.shift() ?? ''));
+        finishOnce(() => resolve(this.#bufferedLines.shift() ?? ''));
       });
       reader.on('SIGINT', onAbort);
-      reader.on('close', () => once(() => reject(createInputEndedError())));
+      reader.on('close', () => finishOnce(() => reject(createInputEndedError())));
       signal.addEventListener('abort', onAbort, { once: true });
       if (signal.aborted) return onAbort();
       reader.setPrompt(prompt);
       reader.prompt();
-      const present = this.#partialLine || (canEdit ? rejected : '');
-      if (present !== '') reader.write(present);
+      const prefilled = this.#partialLine || (canEdit ? rejected : '');
+      if (prefilled !== '') reader.write(prefilled);
       this.#partialLine = '';
     });
   }
@@ -219,6 +221,7 @@ function readSecret(input: LineStreams['input'], signal: AbortSignal): Promise<s
     const onAbort = () => stop(() => reject(createPromptInterruptedError()));
     const onEnd = () => stop(() => reject(createInputEndedError()));
     const onData = (chunk: Buffer | string) => {
+      // The pattern removes the terminal's marks around pasted text.
       for (const character of chunk.toString('utf8').replace(/\x1b\[20[01]~/g, '')) {
         if (character === '\r' || character === '\n') return stop(() => resolve(typed));
         if (character === CTRL_C) return onAbort();

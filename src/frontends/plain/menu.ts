@@ -54,6 +54,7 @@ async function showMenu(
   session: { hasChosen: boolean },
 ): Promise<MenuEnd> {
   let entries = await menu.entries();
+  // Whether the entries are already on the screen, so that only the prompt is printed.
   let isListed = false;
   while (entries.length > 0) {
     if (!isListed) prompter.print('', menu.title);
@@ -91,7 +92,7 @@ const undefinedAtEnd = (answer: Promise<string>): Promise<string | undefined> =>
     throw thrown;
   });
 
-/** Runs the entry, then opens its menu. Only an interruption or the end of the input closes the menu above. */
+/** Runs the entry, then opens its menu. Errors are printed, except an interruption or the end of the input. */
 async function openEntry(
   prompter: Prompter,
   { run, menu }: Pick<PlainMenuEntry, 'run' | 'menu'>,

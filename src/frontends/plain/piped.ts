@@ -5,6 +5,7 @@ import type { PlainWizardOptions } from './wizard-options.ts';
  * questions and defaults of the first release. Questions check `context.isPiped`, and the connection test here drops
  * every result that would add a question or change a default.
  */
+// Without `listFailed`, the wizard does not ask about hosts whose connection test failed.
 export const adaptToPipe = ({ listFailed: _listFailed, ...options }: PlainWizardOptions): PlainWizardOptions => ({
   ...options,
   context: { ...options.context, isPiped: true },

@@ -1,6 +1,6 @@
 /**
  * Prompts as plain lines that also work through a pipe: choices are numbered and nothing is redrawn. If the terminal
- * can move its cursor, @inquirer/prompts asks for secrets and yes or no, because it ignores keys typed too early.
+ * can move its cursor, @inquirer/prompts asks for secrets and confirmations, because it ignores keys typed too early.
  */
 
 import { clean, cleanLine } from '../../base/clean.ts';
@@ -95,6 +95,7 @@ function openPrompter(streams: LineStreams): Prompter {
   const usesInquirer = () => canEdit && !lines.hasPending;
   const list = (choices: readonly PromptChoice[]) =>
     choices.forEach(({ label, detail }, index) => {
+      // Two spaces, the widest number, its dot and a space.
       const indent = `${choices.length}`.length + 4;
       const [first = '', ...more] = wrap(`${label}${detail === undefined ? '' : ` - ${detail}`}`, cells - indent);
       print(`  ${`${index + 1}.`.padEnd(indent - 2)}${first}`, ...more.map((each) => ' '.repeat(indent) + each));
@@ -130,14 +131,21 @@ function openPrompter(streams: LineStreams): Prompter {
     },
     async choose(prompt, choices, byDefault, again = false) {
       if (!again) list(choices);
-      const preset = choices.findIndex(({ value }) => value === byDefault) + 1;
-      return matchChoice(choices, await text(`${prompt}${preset > 0 ? ` [${preset}]` : ''}: `), byDefault);
+      const defaultNumber = choices.findIndex(({ value }) => value === byDefault) + 1;
+      return matchChoice(
+        choices,
+        await text(`${prompt}${defaultNumber > 0 ? ` [${defaultNumber}]` : ''}: `),
+        byDefault,
+      );
     },
     close: () => lines.close(),
   };
 }
 
-/** Matches the number, name or former label, ignoring case. @returns the typed text if nothing matches */
+/**
+ * Matches the number, the name, or a label from an earlier release that scripts may still send. Ignores case.
+ * @returns the typed text if nothing matches
+ */
 export function matchChoice(choices: readonly PromptChoice[], typed: string, byDefault: string): string {
   if (typed === '') return byDefault;
   const name = typed.toLowerCase();

@@ -18,7 +18,7 @@ export function handleShortcut(
   typed: string,
   rejected = '',
 ): WizardState | undefined {
-  // The user may have typed the command behind the rejected text. No rejected answer ends in either character.
+  // The user may have typed the shortcut at the end of the prefilled, rejected text. No rejected answer ends in ? or <.
   const isTyped = (command: string) => typed === command || (rejected !== '' && typed.endsWith(command));
   if (isTyped('?')) {
     explainQuestion(prompter, state);
@@ -40,7 +40,8 @@ function explainQuestion(prompter: Prompter, state: WizardState): void {
 /** Going back from the first question leaves the wizard. */
 export function goBack(state: WizardState): WizardState {
   const before = reduce(state, { type: 'back' });
-  return before.current === state.current && !state.editing ? reduce(state, { type: 'cancel' }) : before;
+  const isFirstQuestion = before.current === state.current && !state.editing;
+  return isFirstQuestion ? reduce(state, { type: 'cancel' }) : before;
 }
 
 export function printError(prompter: Prompter, after: WizardState): WizardState {
@@ -48,7 +49,7 @@ export function printError(prompter: Prompter, after: WizardState): WizardState 
   return after;
 }
 
-/** If the user confirms rejected text unchanged, it is not offered a third time: the next prompt is empty. */
+/** Rejected text is prefilled for editing. If the user submits it unchanged and it fails again, the next prompt is empty. */
 export const dropRepeated = (after: WizardState, typed: string, rejected: string | undefined): WizardState =>
   after.error !== undefined && typed === rejected
     ? { ...after, typed: { ...after.typed, [after.current]: '' } }

@@ -35,18 +35,21 @@ export async function askHosts(
   // The rejected text is offered once. It is dropped even if the user types a command instead of correcting it.
   const state = { ...before, typed: { ...before.typed, hosts: '' } };
   const hosts = state.answers.hosts ?? [];
+  // A proposal is an imported list of hosts from which the user has yet to choose.
   if (state.proposal !== undefined) return probeAdded(prompter, state, hosts.length, options);
   if (!again || state.error === undefined) printHostList(prompter, state, again);
   const typed = await prompter.text(t`host ${hosts.length + 1}> `, rejected);
   const command = /^([xuet])\s*(\d{1,2})$/.exec(typed);
   if (command) return runHostCommand(prompter, state, { letter: command[1], number: command[2] }, options);
   if (typed === 'i') return askImports(prompter, state, options);
-  const jump = handleShortcut(prompter, state, typed, rejected);
-  if (jump !== undefined) return jump;
+  const afterShortcut = handleShortcut(prompter, state, typed, rejected);
+  if (afterShortcut !== undefined) return afterShortcut;
   if (typed === '') return finishHosts(prompter, state, options);
+  // A pasted list, such as an inventory, continues on the following lines.
   const text = isListStart(typed) ? [typed, ...prompter.takePasted()].join('\n') : typed;
   const found = needsLookup(text, hosts) ? await lookUpHosts(text, hosts, options) : undefined;
   const added = printError(prompter, reduce(state, { type: 'addHosts', text, typed, ...found }));
+  // A list with a `doubt` about which hosts are meant could not be added, so its hosts are shown with advice.
   const refused = added.error !== undefined && found !== undefined ? findProposal(found.list) : undefined;
   if (refused?.doubt !== undefined)
     prompter.print(
@@ -81,21 +84,21 @@ async function runHostCommand(
   const edited = await editHostFields(prompter, state, index);
   // The host is tested again only if its address or login has changed.
   const changedHosts = (edited.answers.hosts ?? []).filter(
-    (each, place) => place === index && getProbeKey(each) !== getProbeKey(host),
+    (each, position) => position === index && getProbeKey(each) !== getProbeKey(host),
   );
   return probeHosts(prompter, edited, changedHosts, options);
 }
 
-/** Lets the user select from an imported list, then tests the new hosts. @param known how many hosts are not new */
+/** Lets the user select from an imported list, then tests the new hosts. @param earlierCount the hosts listed before */
 async function probeAdded(
   prompter: Prompter,
   state: WizardState,
-  known: number,
+  earlierCount: number,
   options: PlainWizardOptions,
 ): Promise<WizardState> {
   const added = state.proposal === undefined ? state : await askProposal(prompter, state, state.proposal, options);
   if (added.notice !== undefined) prompter.printText(`▲ ${added.notice}`);
-  return probeHosts(prompter, added, (added.answers.hosts ?? []).slice(known), options);
+  return probeHosts(prompter, added, (added.answers.hosts ?? []).slice(earlierCount), options);
 }
 
 /** Asks about hosts whose connection test failed before it continues. */
@@ -208,9 +211,10 @@ async function editField(
   const present = host === undefined ? '' : formatHostField(host, field);
   for (let rejected = ''; ; ) {
     const typed = await prompter.text(`  ${label}${present === '' ? '' : ` [${cleanLine(present)}]`}> `, rejected);
-    const jump = handleShortcut(prompter, state, typed, rejected);
-    if (jump === state) continue;
-    if (jump !== undefined) return undefined;
+    const afterShortcut = handleShortcut(prompter, state, typed, rejected);
+    // "?" leaves the state as it is, so the field is asked again. Any other state comes from "<".
+    if (afterShortcut === state) continue;
+    if (afterShortcut !== undefined) return undefined;
     if (typed === '' || typed === present) return state;
     const after = printError(
       prompter,
@@ -253,8 +257,8 @@ export async function askSans(prompter: Prompter, state: WizardState): Promise<W
   if (text !== '') prompter.printText(t`Added: ${cleanLine(text)} (type - to undo all).`);
   for (let rejected = ''; ; ) {
     const typed = await prompter.text(t`Enter to accept, or type more names and addresses> `, rejected);
-    const jump = handleShortcut(prompter, state, typed, rejected);
-    if (jump !== undefined) return jump;
+    const afterShortcut = handleShortcut(prompter, state, typed, rejected);
+    if (afterShortcut !== undefined) return afterShortcut;
     if (typed === '') return printError(prompter, reduce(state, { type: 'next', text }));
     const suggestionCommand = /^a\s*(\d{1,3})?$/.exec(typed);
     const addedNames = suggestionCommand === null ? typed : suggestions[Number(suggestionCommand[1] ?? 1) - 1];

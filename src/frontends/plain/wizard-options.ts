@@ -19,14 +19,14 @@ export interface PlainWizardOptions
   draft?: WizardDraft;
   /** Answers from flags or a file; the wizard continues from there. */
   preset?: WizardDraft;
-  /** Connection test of a new host: the output, and the facts to store. */
+  /** Connection test of a new host: the lines to print, whether it rejected the login, and the facts to store. */
   probeHost(
     host: HostAnswer,
   ): Promise<
     { lines: string[]; refusesLogin?: boolean | undefined } & Pick<HostAnswer, 'ca' | 'arch' | 'addresses' | 'etcd'>
   >;
-  /** Those whose last connection test failed. Absent: the wizard does not ask about them. */
+  /** The hosts whose last connection test failed. Absent: the wizard does not ask about them. */
   listFailed?(hosts: readonly HostAnswer[]): FailedHost[];
-  /** Output of the CA check. */
+  /** Tests the chosen CA. @returns the lines to print */
   checkCa(answers: Answers): Promise<string[]>;
 }

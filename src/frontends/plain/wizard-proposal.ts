@@ -25,6 +25,7 @@ export async function askProposal(
   prompter.printText(
     t`Type numbers, names, groups or "all". Type an address to add its host with that address. < cancels.`,
   );
+  // The numbers of the preselected hosts, which Enter accepts.
   const preset = candidates.flatMap(({ isSelected }, index) => (isSelected ? [index + 1] : [])).join(' ');
   for (;;) {
     const typed = await prompter.text(preset === '' ? t`Hosts to add> ` : t`Hosts to add [${preset}]> `);
@@ -38,7 +39,7 @@ export async function askProposal(
   }
 }
 
-/** @returns undefined if a word refers to no host */
+/** @returns all candidates, with `isSelected` set by the typed words; undefined if a word refers to no host */
 function select(allCandidates: readonly Candidate[], words: readonly string[]): Candidate[] | undefined {
   const isNumber = (word: string) => /^\d+$/.test(word) && allCandidates[Number(word) - 1] !== undefined;
   const [numbers, names] = [words.filter(isNumber).map(Number), words.filter((word) => !isNumber(word))];

@@ -49,7 +49,8 @@ export async function askWizardQuestions(
   let previous: WizardState | undefined;
   while (state.status === 'asking') {
     shownStep = printStepTitle(prompter, state, shownStep);
-    // The download is also checked at the review, where the wizard continues after a declined plan.
+    // Checks that etcd's release can be downloaded. The review does so too, because the wizard resumes there after a
+    // declined plan.
     const needsDownload = shownStep === 'install' || shownStep === 'review';
     const download = needsDownload ? findUncheckedDownload(state.answers) : undefined;
     if (download !== undefined)
@@ -91,7 +92,7 @@ function explainEarlyEnd(prompter: Prompter, state: WizardState, error: unknown)
   return new WizardError(error.code, error.message, { next: [...error.next, ...alternatives] });
 }
 
-/** Plain text has no key that opens the settings, so the guided questions end with their list. */
+/** The guided wizard would finish without the review of all settings. Plain text has no key to open it, so it is added. */
 function endWithReview(before: WizardState, after: WizardState): WizardState {
   if (after.status !== 'done' || before.current === 'review') return after;
   return { ...after, status: 'asking', current: 'review', editing: false };
@@ -144,17 +145,17 @@ async function askQuestion(
 async function askText(prompter: Prompter, state: WizardState, options: PlainWizardOptions): Promise<WizardState> {
   const question = getQuestion(state);
   const preset = getPreset(state);
-  const mayBeNone =
+  const canBeCleared =
     preset !== '' && (question.kind === 'list' || question.validate('', state.answers, state.context) === undefined);
   const rejected = state.typed[question.id];
   const typed = await prompter.text(
-    `${preset === '' ? '' : `[${cleanLine(preset)}]`}${mayBeNone ? t` (- for none)` : ''}> `,
+    `${preset === '' ? '' : `[${cleanLine(preset)}]`}${canBeCleared ? t` (- for none)` : ''}> `,
     rejected,
   );
-  const typedText = typed === '-' && mayBeNone ? '' : typed;
+  const typedText = typed === '-' && canBeCleared ? '' : typed;
   const text = typed === '' ? preset : typedText;
-  const jump = handleShortcut(prompter, state, typed, rejected);
-  if (jump !== undefined) return jump;
+  const afterShortcut = handleShortcut(prompter, state, typed, rejected);
+  if (afterShortcut !== undefined) return afterShortcut;
   const accepted = reduce(state, { type: 'next', text });
   const caAnswer = findCaAnswer(state, accepted);
   const problem = caAnswer && (await options.checkCaAnswer?.(caAnswer));
@@ -165,6 +166,7 @@ async function askText(prompter: Prompter, state: WizardState, options: PlainWiz
   return after;
 }
 
+/** If the answer names a new CA file, inspects that file, and rejects the answer or prints a warning. */
 async function inspectNamedCa(
   prompter: Prompter,
   after: WizardState,
@@ -182,6 +184,7 @@ async function inspectNamedCa(
 
 /** Runs the CA check. The user can continue whatever its result is. */
 async function askCheck(prompter: Prompter, state: WizardState, { checkCa }: PlainWizardOptions): Promise<WizardState> {
+  // Starting with "r" runs the check once before the first prompt.
   for (let typed = 'r'; ; ) {
     if (typed.toLowerCase() === 'r') prompter.print(...(await checkCa(acceptDefaults(state).answers)));
     else if (handleShortcut(prompter, state, typed) === undefined) prompter.print(t`Press Enter, or type r, < or ?.`);
@@ -196,8 +199,8 @@ async function askChoice(prompter: Prompter, state: WizardState, again: boolean)
   const choices = question.choices?.(state.answers) ?? [];
   const typed = await prompter.choose(t`Number`, choices, getPreset(state), again);
   const picked = normalizeAnswer(question, typed, state.answers);
-  const jump = handleShortcut(prompter, state, picked);
-  if (jump !== undefined) return jump;
+  const afterShortcut = handleShortcut(prompter, state, picked);
+  if (afterShortcut !== undefined) return afterShortcut;
   if (!choices.some(({ value }) => value === picked))
     return printError(prompter, { ...state, error: t`Type a number from 1 to ${choices.length}.` });
   return printError(prompter, reduce(state, { type: 'next', text: picked }));
@@ -217,6 +220,7 @@ async function askMany(prompter: Prompter, state: WizardState, again: boolean): 
   const presetNumbers = optionalChoices.flatMap((each, index) => (chosen.includes(each) ? [index + 1] : [])).join(' ');
   const typed = await prompter.text(t`Numbers, such as 1 2; 0 for none [${presetNumbers || '0'}]: `);
   const text = typed === '' ? preset : parseNumbers(choices, typed);
+  // `parseNumbers` returns input unchanged if it cannot resolve it. Digits alone then mean a number outside the list.
   if (text === typed && /^[\d\s,;]+$/.test(typed))
     return printError(prompter, { ...state, error: t`Type numbers from the list, such as 1 2, or 0.` });
   return handleShortcut(prompter, state, typed) ?? printError(prompter, reduce(state, { type: 'next', text }));
@@ -236,13 +240,18 @@ async function askReview(prompter: Prompter, state: WizardState, again: boolean)
   );
 }
 
+/** Where the review's values begin: after the indent (2), the number (4), the label (14) and a space. */
+const VALUE_COLUMN = 21;
+
 function printReview(prompter: Prompter, state: WizardState, editable: ReturnType<typeof listReviewRows>): void {
   for (const { id, label, value } of listReviewRows(state)) {
     const number = editable.findIndex((row) => row.id === id) + 1;
-    const [first = '', ...more] = value.split('\n').flatMap((line) => wrap(cleanLine(line), prompter.cells - 21));
+    const [first = '', ...more] = value
+      .split('\n')
+      .flatMap((line) => wrap(cleanLine(line), prompter.cells - VALUE_COLUMN));
     prompter.print(
       `  ${(number > 0 ? `${number}.` : '').padEnd(4)}${label.padEnd(14)} ${first}`,
-      ...more.map((line) => `${' '.repeat(21)}${line}`),
+      ...more.map((line) => `${' '.repeat(VALUE_COLUMN)}${line}`),
     );
   }
   // A draft from the app may end here before its defaults were accepted.
