@@ -108,7 +108,7 @@ export const changeCluster = <T>(
   options: ChangeOptions,
 ): Promise<T> =>
   retryChange(async () => {
-    // Errors are captured here, or the next member would be asked without a fresh read.
+    // `allSettled` hides the attempt's error from `askWithQuorum`, which would try the next member without a fresh read.
     const [result] = await askWithQuorum(target, (client) => Promise.allSettled([attempt(client)])).catch(
       (thrown: unknown) => {
         throw thrown instanceof EndpointError ? new NoQuorumError(thrown.stage, thrown.kind, thrown.message) : thrown;

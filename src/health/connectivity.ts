@@ -30,6 +30,7 @@ type Outcome = Pick<DialFact, 'outcome' | 'detail'>;
 const isAnswer = ({ outcome }: Outcome): boolean => outcome === 'open' || outcome === 'refused';
 
 /**
+ * @param options.controller whether this computer dials the client ports too
  * @param options.timeoutMs for each dial
  * @returns a fact for each pair and port; never rejects for what it finds
  */
@@ -56,8 +57,10 @@ export async function dialMatrix(
       return outcome;
     };
     await forEachHost(
+      // A single member has no peers to dial.
       members.length === 1 ? [] : jobs,
       async (job) => {
+        // Once the SSH server has refused to forward one dial, the others are not tried.
         const outcome = prohibitedJobs.length > 0 ? 'prohibited' : await dial(job);
         if (outcome !== 'prohibited') outcomesByJob.set(job, outcome);
         else if (job.to !== from) prohibitedJobs.push(job);
@@ -67,6 +70,7 @@ export async function dialMatrix(
     // Parallel dials delay each other, which looks like high latency. Slow pairs are measured again one at a time, and
     // only by the host whose name sorts first.
     const isNear = (to: string) => (shortestMs.get(to) ?? 0) < NEAR_MS;
+    /** For each target that this host measures, one dial that got an answer. */
     const repeatableJobs = new Map<string, Job>();
     for (const [job, outcome] of outcomesByJob)
       if (job.to >= from && isAnswer(outcome)) repeatableJobs.set(job.to, job);
@@ -78,6 +82,7 @@ export async function dialMatrix(
       const isReliable = isNear(to) || repeatableJobs.has(to);
       const dialMs = shortestMs.get(to);
       if (!isReliable || overheadMs === undefined || dialMs === undefined) return undefined;
+      // Rounded to a tenth of a millisecond.
       return Math.max(0, Math.round((dialMs - overheadMs) * 10) / 10);
     };
     for (const [job, outcome] of outcomesByJob)

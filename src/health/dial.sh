@@ -1,7 +1,8 @@
-## Dials from each host with what it has, where its sshd forbids forwarding: bash or nc. Lines `INDEX ADDRESS PORT` on
+## Tests TCP ports from a host whose sshd forbids forwarding, with bash or nc. Lines `INDEX ADDRESS PORT` on
 ## standard input, lines `INDEX OUTCOME` on standard output; all at once, each at most $1 seconds.
 LC_ALL=C; export LC_ALL
 limit=$1
+## verdict ERROR_TEXT INDEX DEFAULT_OUTCOME. The patterns omit first letters, whose case varies.
 verdict() {
   case $1 in
     *refused*) printf '%s\n' "$2 refused" ;;
@@ -10,6 +11,7 @@ verdict() {
     *) printf '%s\n' "$2 $3" ;;
   esac
 }
+## dial INDEX ADDRESS PORT. `timeout` exits with 124, or with 143 in BusyBox. An nc that prints "option" or "usage" lacks the flags.
 dial() {
   if command -v bash >/dev/null 2>&1 && command -v timeout >/dev/null 2>&1; then
     said=$(timeout "$limit" bash -c 'exec 3<>"/dev/tcp/$1/$2"' bash "$2" "$3" 2>&1); code=$?

@@ -2,7 +2,7 @@
  * Evaluates the samples of all endpoints as one cluster. Pure: the caller passes the time.
  *
  * The four states:
- * - `healthy`: every voting member answers, sees the same leader, and has neither alarm nor complaint.
+ * - `healthy`: every voting member answers, sees the same leader, and reports no alarm or error.
  * - `degraded`: the cluster serves (a quorum answers, or a linearizable read through one member showed that a quorum stands behind
  *   it), but something is wrong.
  * - `no-quorum`: it does not serve: too many members are down, or those that answer report it.
@@ -40,6 +40,7 @@ const NO_ANSWER_FAILURES: ReadonlySet<Sample['failure']> = new Set([
 ]);
 
 export function evaluateHealth(samples: readonly Sample[], options: HealthContext): ClusterHealth {
+  // The majority decides which cluster and leader count. etcd reports the leader ID "0" if there is no leader.
   const clusterId = findMostCommon(samples.map((sample) => sample.clusterId));
   const clusterSamples = samples.filter((sample) => sample.clusterId === clusterId);
   const leaderId = findMostCommon(
@@ -62,6 +63,7 @@ export function evaluateHealth(samples: readonly Sample[], options: HealthContex
   const isUnfinished = (options.unfinished?.length ?? 0) > 0;
   // Upgrade advice would compete with the command that resumes the unfinished operation.
   const releaseOptions = isUnfinished ? { ...options, upgradeTo: undefined } : options;
+  // Optional fields are left out if they have nothing to report. `lastWorked` has the jobs' latest successes, such as backups.
   return {
     state,
     quorum: formatQuorum(state, votes, mayFail),
@@ -100,6 +102,7 @@ function rateOldestRelease(
   const [version] = members
     .flatMap(({ up, sample }) => (up && parseUpstreamVersion(sample.version ?? '')) || [])
     .sort(compareVersions);
+  // A throwaway cluster, made for trying things out, gets no advice.
   if (version === undefined || isThrowaway) return undefined;
   const rating = rateRelease(version, { 'single-member': total === 1 });
   const text = describeRating(rating);
@@ -123,6 +126,7 @@ export function isMajorityGone(samples: readonly Sample[], options: HealthContex
   const { known, expected } = options;
   const { state, members } = evaluateHealth(samples, options);
   if (state === 'healthy' || state === 'degraded') return false;
+  // `known` is the cluster's own member list, and `expected` the profile's.
   if (known === undefined && expected === undefined) return undefined;
   const { total, needed, gone, running } = countVotes(members, options);
   if (running >= needed) return false;
@@ -211,7 +215,7 @@ interface Votes {
   /** Names of voting members without a sample. */
   unseen: string[];
   /** A linearizable read succeeded through one member. */
-  proven: boolean;
+  hasQuorumRead: boolean;
 }
 
 function countVotes(members: readonly MemberHealth[], { expected = [], known }: HealthContext): Votes {
@@ -234,11 +238,11 @@ function countVotes(members: readonly MemberHealth[], { expected = [], known }: 
       known?.filter((each) => !each.isLearner && each.name === '').length ?? 0,
     ),
     unseen,
-    proven: voting.some((member) => member.up && member.sample.quorumRead === true),
+    hasQuorumRead: voting.some((member) => member.up && member.sample.quorumRead === true),
   };
 }
 
-/** Members without an endpoint. An endpoint that never answered may belong to any of them. */
+/** Voting members without an endpoint. Each endpoint that never answered may belong to one, and so shortens the list. */
 function listUnsampled(known: readonly EtcdMember[], members: readonly MemberHealth[]): string[] {
   const unseen = known.filter(
     (each) =>
@@ -258,8 +262,8 @@ const listDistinct = (members: readonly MemberHealth[]): MemberHealth[] =>
   });
 
 /** Counts the failures that the cluster still tolerates. Broken links between members can lower that number. */
-function countMayFail({ up, needed, serving, proven }: Votes, brokenLinks: readonly BrokenLink[]): number {
-  return proven && up > needed ? countTolerated(serving, needed, brokenLinks) : up - needed;
+function countMayFail({ up, needed, serving, hasQuorumRead }: Votes, brokenLinks: readonly BrokenLink[]): number {
+  return hasQuorumRead && up > needed ? countTolerated(serving, needed, brokenLinks) : up - needed;
 }
 
 function getState(
@@ -267,20 +271,21 @@ function getState(
   votes: Votes,
   brokenLinks: readonly BrokenLink[],
 ): ClusterHealth['state'] {
-  if (votes.up === 0 && !votes.proven) return votes.down > votes.total - votes.needed ? 'no-quorum' : 'unknown';
+  if (votes.up === 0 && !votes.hasQuorumRead) return votes.down > votes.total - votes.needed ? 'no-quorum' : 'unknown';
   const up = members.filter((member) => member.up);
   const isLeaderless = up.every(({ role, sample }) => role === 'learner' || sample.leaderId === '0');
   // Every member that answered reports that a linearizable read fails.
   const reads = up.flatMap(({ sample }) => sample.quorumRead ?? []);
   const readFails = reads.length > 0 && !reads.includes(true);
-  if (!votes.proven && (votes.up < votes.needed || isLeaderless || readFails)) return 'no-quorum';
+  if (!votes.hasQuorumRead && (votes.up < votes.needed || isLeaderless || readFails)) return 'no-quorum';
   const areAllHealthy = members.every(
     (member) => member.up && member.sample.healthy && member.sample.complaint === undefined,
   );
   const hasExpiredCertificate = members.some((member) => (member.daysLeft ?? 0) < 0);
   const leaders = new Set(up.flatMap(({ sample }) => sample.leaderId ?? []));
-  const isCutOff = members.some(({ plainPeer }) => plainPeer === 'mismatched') || brokenLinks.length > 0;
-  return areAllHealthy && !hasExpiredCertificate && !isCutOff && leaders.size <= 1 ? 'healthy' : 'degraded';
+  // `mismatched`: a member's peer port speaks plain HTTP although its peers expect TLS.
+  const hasBrokenPeerLink = members.some(({ plainPeer }) => plainPeer === 'mismatched') || brokenLinks.length > 0;
+  return areAllHealthy && !hasExpiredCertificate && !hasBrokenPeerLink && leaders.size <= 1 ? 'healthy' : 'degraded';
 }
 
 function formatQuorum(state: ClusterHealth['state'], { up, total, needed, unseen }: Votes, mayFail: number): string {

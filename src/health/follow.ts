@@ -1,6 +1,6 @@
 /**
- * Wraps a health source, and opens it again whenever the files that it was opened from change. An open health pane so
- * follows a run in another window.
+ * Wraps a health source, and opens it again whenever the files that it was opened from change. That way, an open health
+ * pane reflects a run in another window.
  */
 
 import { readdir, stat } from 'node:fs/promises';
@@ -28,8 +28,10 @@ export async function followFiles({ open, listFiles, onClose }: FollowOptions): 
   let fingerprint = await readFingerprint();
   let source = await open();
   let checkedAt = performance.now();
+  /** A warning, while the source could not be opened again. */
   let problem: string | undefined;
   let isClosed = false;
+  /** The sample in progress, which concurrent callers share. */
   let pending: Promise<ClusterHealth> | undefined;
 
   const reopenIfChanged = async (): Promise<void> => {

@@ -15,6 +15,7 @@ const CHECK_INTERVAL_MS = 30_000;
 /** One answer may be missed because a slow disk finishes just after the timeout. */
 const PROBES = 2;
 
+/** What the leader does with writes. */
 type Verdict = 'applies' | 'ignores' | 'unknown';
 
 interface MemberAccess {
@@ -32,7 +33,7 @@ export function watchIgnoredWrites(): (sample: Sample, access: MemberAccess) => 
       lastCheck = undefined;
       return sample;
     }
-    // Entries are only lost at a start, so a good verdict lasts.
+    // Entries are only lost at a start, so the verdict `applies` holds until the term changes.
     const isStale = lastCheck?.verdict !== 'applies' && performance.now() - (lastCheck?.at ?? 0) > CHECK_INTERVAL_MS;
     if (lastCheck === undefined || lastCheck.term !== term || isStale)
       lastCheck = { verdict: await checkWrites(access), at: performance.now(), term };
@@ -48,9 +49,9 @@ async function checkWrites({ client, readMetrics }: MemberAccess): Promise<Verdi
   // These two signs only justify a probe. A restored member also has more revisions than log entries, and proposals
   // fail in any outage.
   const entries = getMetric(metrics, 'etcd_server_proposals_committed_total');
-  const isAhead = getMetric(metrics, 'etcd_debugging_mvcc_current_revision') > entries;
+  const hasMoreRevisionsThanEntries = getMetric(metrics, 'etcd_debugging_mvcc_current_revision') > entries;
   const hasFailed = getMetric(metrics, 'etcd_server_proposals_failed_total') > 0;
-  if (!isAhead && !hasFailed) return 'unknown';
+  if (!hasMoreRevisionsThanEntries && !hasFailed) return 'unknown';
   return (await probeLog(client).catch(ignoreEndpointError)) ?? 'unknown';
 }
 
@@ -66,10 +67,12 @@ async function probeLog(client: EndpointClient): Promise<Verdict> {
       await client.alarms();
       return 'applies';
     } catch (thrown) {
+      // `silent`: the request got no answer in time.
       if (!(thrown instanceof EndpointError) || thrown.kind !== 'silent') throw thrown;
     }
     const { term, raftIndex, raftAppliedIndex } = await client.status();
-    if (term !== before.term || raftIndex === before.raftIndex || raftAppliedIndex < raftIndex) return 'unknown';
+    const hasSkippedEntry = term === before.term && raftIndex !== before.raftIndex && raftAppliedIndex >= raftIndex;
+    if (!hasSkippedEntry) return 'unknown';
   }
   return 'ignores';
 }

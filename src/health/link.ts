@@ -103,9 +103,9 @@ export class Link {
     return this.#active.viaSsh === true;
   }
 
-  /** On the route that worked last. @throws if the member does not send them in time */
+  /** Reads the metrics on the route that worked last. @throws if the member does not send them in time */
   readMetrics(): Promise<string> {
-    // A handshake of its own would cost more than the request.
+    // Reuses the client's TLS connection, because a new handshake would cost more than the request.
     if (this.client.tls === 'verified') return this.client.readPage('/metrics', MAX_METRICS_BYTES);
     return this.#active.readMetrics();
   }
@@ -137,7 +137,7 @@ export class Link {
       const sample = await this.#sample(route);
       if (this.#leadsToMember(sample)) {
         this.#active = route;
-        // The network may have come back after the direct attempt.
+        // If the previous sample failed too, the network may have come back just after the direct attempt.
         if (route.viaSsh && this.#returnsToDirect && this.last?.failedAt) await this.#tryDirect(route);
         return this.#active === route ? sample : this.#sample(this.#active);
       }
@@ -148,6 +148,7 @@ export class Link {
 
   /** Switches back from SSH to the direct route if that works again. This can take seconds if packets are dropped. */
   async #tryDirect(sshRouteInUse: Route): Promise<void> {
+    // Each SSH route follows its direct route in the list.
     const direct = this.#routes[this.#routes.indexOf(sshRouteInUse) - 1];
     if (direct === undefined || this.#isTryingDirect) return;
     this.#isTryingDirect = true;

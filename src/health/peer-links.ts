@@ -37,7 +37,7 @@ export function parsePeerReport(sample: Sample, metrics: string): PeerReport | u
   };
 }
 
-/** A follower's linearizable read has passed through its leader. */
+/** Whether the follower's linearizable read passed through this leader, which shows that their link works. */
 const readsThrough = (follower: Sample, leader: Sample): boolean =>
   follower.quorumRead === true && follower.leaderId === leader.memberId;
 

@@ -10,9 +10,9 @@ import { getHexId, type PeerReport } from './peer-links.ts';
 import type { Sample } from './types.ts';
 
 export interface PeerPortAccess {
-  /** Only a profile says that peers should use TLS. */
+  /** The profile's members. Without a profile no port is probed, because nothing says that peers should use TLS. */
   expected?: readonly MemberIdentity[] | undefined;
-  /** By member name: connect to its peer port from its host. */
+  /** By member name: a function that connects to its peer port from its own host. */
   peerDialers?: ReadonlyMap<string, Dial> | undefined;
 }
 
@@ -45,6 +45,6 @@ async function answersPlainHttp(url: string, fallback: Dial | undefined): Promis
   const open = (dial?: Dial) => openTcp(parseAddress(url), TIMEOUTS, dial).catch(() => undefined);
   const raw = (await open()) ?? (fallback && (await open(fallback)));
   if (raw === undefined) return false;
-  const { received } = await readFirstBytes(raw, PROBE, PROBE_TIMEOUT_MS, 5);
+  const { received } = await readFirstBytes(raw, PROBE, PROBE_TIMEOUT_MS, 'HTTP/'.length);
   return received.toString('latin1').startsWith('HTTP/');
 }

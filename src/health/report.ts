@@ -16,6 +16,7 @@ import type {
   Sample,
 } from './types.ts';
 
+/** What this computer has saved: unfinished runs, warnings, an outdated profile export, and edits that are not applied yet. */
 type Records = Progress & Pick<HealthContext, 'warnings'> & Pick<ClusterHealth, 'outdatedPack' | 'unappliedEdits'>;
 
 export interface ReportOptions
@@ -33,7 +34,7 @@ export interface ReportOptions
   recordSize?: (bytes: number) => Promise<readonly SizeRecord[]>;
   /** What this computer's records add to a report. Called with each sample. */
   readRecords?: () => Promise<Records>;
-  /** Set if the profile limits clients, which takes etcd's authentication: the command that enables it. */
+  /** The command that enables etcd's authentication. Set only if the profile limits clients' access, which needs it. */
   enableLimits?: string;
 }
 
@@ -79,7 +80,7 @@ export async function buildHealthReport(
     extraCertificates: options.recorded?.map(({ member, certificate }) => ({ name: member, certificate })),
     renewsOnHosts: options.renewsOnHosts,
     features,
-    // Only a profile says that peers should use TLS.
+    // Without a profile (`expected`), nothing says that peers should use TLS.
     plainPeers: expected && listPlainPeers(plainPorts, members),
     brokenLinks,
     isThrowaway: options.isThrowaway,
@@ -95,6 +96,7 @@ export async function buildHealthReport(
   return { ...health, ...(outdatedPack && { outdatedPack }), ...(unappliedEdits && { unappliedEdits }) };
 }
 
+/** Members without peer TLS. `listed`: the member list has an http URL. `mismatched`: only the probed port is plain. */
 function listPlainPeers(probed: readonly string[], members: readonly EtcdMember[] = []): Map<string, PlainPeer> {
   const listed = members.filter(({ peerUrls }) => peerUrls.some(isHttp));
   return new Map([

@@ -1,7 +1,7 @@
 /**
  * Samples one endpoint. Never throws: a failure is part of the sample.
  *
- * Guard, passed by every sample: silence on a reused connection is not taken for a lost quorum, because the network
+ * An unanswered request (`silent`) on a reused connection does not count as a lost quorum, because the network
  * between this computer and the member may have failed instead. See `askStatus` and `readThroughQuorum`.
  */
 
@@ -43,6 +43,7 @@ export async function sampleEndpoint(client: EndpointClient, endpoint: Endpoint)
   };
 }
 
+/** Fills `fields` step by step, so that what was read before a failure stays in the sample. */
 async function readStatus(client: EndpointClient, fields: Partial<Sample>): Promise<void> {
   const began = performance.now();
   try {
@@ -59,8 +60,8 @@ async function readStatus(client: EndpointClient, fields: Partial<Sample>): Prom
     fields.complaint ??= t`no leader`;
     return;
   }
-  // A learner cannot serve linearizable reads; it is healthy if it follows a leader.
   fields.healthy = (fields.alarms ?? []).length === 0;
+  // A learner cannot serve linearizable reads; it is healthy if it follows a leader.
   if (!fields.isLearner) await readThroughQuorum(client, fields);
 }
 
@@ -84,10 +85,11 @@ async function readThroughQuorum(client: EndpointClient, fields: Partial<Sample>
   try {
     await client.get(HEALTH_KEY);
   } catch (thrown) {
-    // etcd checks the permission after the quorum has confirmed the read; etcdctl counts it as healthy too.
+    // Only an error from etcd itself or a missing answer says something about the quorum.
     if (!(thrown instanceof EndpointError) || (thrown.stage !== 'etcd' && thrown.kind !== 'silent')) throw thrown;
     // An unanswered read shows a lost quorum only if the member itself still answers. Otherwise this call throws.
     if (thrown.kind === 'silent' && fields.denied === undefined) await client.status();
+    // A denied read counts as healthy, as in etcdctl: etcd checks the permission after the quorum has confirmed the read.
     if (thrown.kind !== 'denied') {
       fields.healthy = false;
       fields.quorumRead = false;

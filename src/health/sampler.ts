@@ -38,7 +38,7 @@ export class Sampler {
     await this.#reconnectIfDue();
     await this.#takeRound();
     const hasChanged = links.some((link) => isFailing(link) !== failedBefore.includes(link));
-    // If this computer's network went or came during the round, the other members' samples are outdated.
+    // A member went down or came back. If this computer's own network was the cause, the other samples are outdated.
     if (hasChanged && !isFirst) {
       if (failedBefore.length === links.length) await Promise.all(links.map(sampleAfterPending));
       await this.#takeRound();

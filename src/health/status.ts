@@ -26,7 +26,7 @@ export interface ProfileStatus {
   remark?: string;
   /** The operation that has not finished, if the remark is about one. */
   unfinished?: string;
-  /** Says what runs in another window. It is also the remark. */
+  /** Says what runs in another window. `remark` then has the same text. */
   running?: string;
   /** A CA rotation between two phases. It is shown beside the remark. */
   waitingRotation?: Unfinished;
@@ -62,7 +62,9 @@ export function findFirstExpiry(
 ): Expiry | undefined {
   const recorded = rows.flatMap(({ daysLeft, ...row }): Expiry[] => {
     const member = renewsOnHosts ? health?.members.find(({ name }) => name === row.host) : undefined;
+    // A record is skipped if its host has renewed that certificate since.
     if (daysLeft === undefined || (row.info && isReplacedByHost(row.info, member?.sample.chain[0]))) return [];
+    // A certificate that is rated fine despite a near expiry must be a short-lived one.
     const isShortLived = (row.state === 'fine' && isExpiryNear(daysLeft)) || undefined;
     return [{ daysLeft, whose: describeCertificate(row), isShortLived }];
   });
@@ -109,13 +111,13 @@ export function summarizeStatus(health: ClusterHealth, expiry: Expiry | undefine
     const failure = health.members[0]?.sample.failure;
     return { state: 'unknown', text: (failure && UNKNOWN_REASONS[failure]) ?? t`no information`, ...details };
   }
-  const { up, total: of, mayFail } = health;
+  const { up, total, mayFail } = health;
   // With an expired certificate members only keep their old connections; new ones fail.
   const hasExpiredCertificate = health.state === 'healthy' && expiry !== undefined && expiry.daysLeft < 0;
   return {
     state: hasExpiredCertificate ? 'degraded' : health.state,
-    text: t`${up} of ${of} up`,
-    members: { up, of, mayFail },
+    text: t`${up} of ${total} up`,
+    members: { up, of: total, mayFail },
     rows: health.members.map(toMemberRow),
     ...details,
   };

@@ -9,8 +9,8 @@ import { dialFrom } from './link.ts';
 /**
  * @returns undefined if it cannot be reached (TLS, another address, forwarding forbidden, no response): it may hold data
  */
-export async function countStoredKeys(transport: Transport, process: EtcdProcess): Promise<number | undefined> {
-  const urls = (process.environment.ETCD_LISTEN_CLIENT_URLS || 'http://localhost:2379').split(',');
+export async function countStoredKeys(transport: Transport, etcd: EtcdProcess): Promise<number | undefined> {
+  const urls = (etcd.environment.ETCD_LISTEN_CLIENT_URLS || 'http://localhost:2379').split(',');
   const local = urls.find((url) => /^http:\/\/(localhost|127\.0\.0\.1)(:\d+)?\/?$/.test(url));
   if (local === undefined) return undefined;
   const url = local.replace('localhost', '127.0.0.1');

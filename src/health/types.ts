@@ -30,11 +30,12 @@ export interface Sample extends Partial<StatusFields> {
   endpoint: Endpoint;
   /** Epoch milliseconds. */
   at: number;
+  /** The TCP connection was established. */
   reachable: boolean;
   /** For people: "connection refused", "certificate is for 10.0.20.31, not 10.0.31.1". */
   error?: string;
+  /** The stage at which the sample failed, such as `tcp`; not a time. Absent if it succeeded. */
   failedAt?: FailureStage;
-
   failure?: FailureKind;
   tls: TlsState;
   latencyMs?: number;
@@ -110,7 +111,7 @@ export interface ClusterHealth extends Progress {
   remarks: string[];
   /** The newest recovery kit or export lacks something that a recovery needs. `remark` is also among the remarks. */
   outdatedPack?: { kind: 'kit' | 'export'; remark: string };
-  /** The profile's fields that wait for a replay. They are no warning, so the exit code ignores them. */
+  /** The profile's edited fields that `replay` has not applied yet. They are no warning, so the exit code ignores them. */
   unappliedEdits?: string[];
   /** The first certificate to expire of those that this computer installed for clients. */
   clientExpiry?: { name: string; daysLeft: number; isShortLived: boolean } | undefined;
@@ -180,20 +181,20 @@ export interface HealthSource {
   /** Ends when the signal aborts or the connection is lost. Absent without SSH logins. @throws WizardError */
   followLog?: ((request: LogRequest) => Promise<void>) | undefined;
   close(): void;
-  /** Set for the embedded cluster, which the doctor reads by its own files. */
+  /** Set for the practice cluster of `try`. It has no profile, so the doctor connects with the files given here. */
   tried?: Sandbox;
 }
 
-/** The embedded cluster of `try`. */
+/** The practice cluster that `try` runs on this computer. */
 export interface Sandbox {
   endpoints: readonly string[];
   /** The client's CA, certificate and key. */
   files: { ca: string; cert: string; key: string };
   /** Practice faults to choose from; none if the cluster is too small or too large for them. */
   faults: readonly { id: string; title: string }[];
-  /** @param id default: a random one, which stays hidden @throws WizardError if the cluster is not healthy */
+  /** Causes a fault. @param id default: a random one, which stays hidden @throws WizardError if the cluster is not healthy */
   inject(id: string | undefined, signal: AbortSignal): Promise<void>;
-  /** Needs the terminal. @throws WizardError without etcdctl */
+  /** Opens a shell for etcdctl, which takes over the terminal. @throws WizardError without etcdctl */
   openShell(): Promise<void>;
   /** What was injected, as a sentence; shown on request, and at the end. */
   fault?: string;
@@ -215,12 +216,13 @@ export interface FeatureHealth {
   clientExpiry?: ClusterHealth['clientExpiry'];
 }
 
+/** When a precaution such as a backup last worked. `field` is its key in `lastWorked`. */
 export interface Success {
   field: string;
   /** Epoch milliseconds. */
   at: number;
   text: string;
-  /** Only reported beside another success. */
+  /** Reported only if there is also a success without this flag. */
   isDetail?: true;
 }
 
@@ -243,7 +245,7 @@ export interface HealthContext extends Progress {
   /** The cluster's member list: names, learners, and members without an endpoint here. */
   known?: readonly EtcdMember[];
   /**
-   * Further certificates whose expiry matters. Named as a member they count as that member's (its peer certificate is not
+   * Further certificates whose expiry matters. One with a member's name counts as that member's (its peer certificate is not
    * seen on the client port); others, such as the CA, get a warning of their own.
    */
   extraCertificates?: readonly { name: string; certificate: CertificateInfo }[];

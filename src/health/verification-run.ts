@@ -9,6 +9,7 @@ import type { Emit, RunEvent } from '../plan/events.ts';
 import type { Link } from './link.ts';
 import type { ClusterTarget } from './wait.ts';
 
+/** The result of one check: a handshake, a read or a write, from one machine to one member. */
 export type ProofResult = Omit<Extract<RunEvent, { type: 'proof' }>, 'type'>;
 
 export interface VerificationOptions extends ClusterTarget {
@@ -19,7 +20,7 @@ export interface VerificationOptions extends ClusterTarget {
   transports: ReadonlyMap<string, Transport>;
   /** A linearizable read instead of write, read and delete: for a run that had nothing to do. */
   readOnly: boolean;
-  /** Further members that are down: another one left the cluster without them. */
+  /** Members that are down and were left out of this run. The cluster may still list them. */
   skipped?: readonly string[] | undefined;
   /** An address change is unfinished, so the cluster may list other peer URLs. */
   isMidMove?: boolean;

@@ -21,6 +21,7 @@ import {
 } from './verification-run.ts';
 import { evaluateSamples, sampleLinks, withLinks } from './wait.ts';
 
+/** The result of a verification. */
 export interface Proof {
   ok: boolean;
   results: ProofResult[];
@@ -40,6 +41,7 @@ const CHANNELS = 8;
  */
 export async function verifyCluster(options: VerificationOptions): Promise<Proof> {
   try {
+    // Without a test write, a leader that ignores writes has to be found by sampling.
     return await withLinks({ ...options, checksWrites: options.readOnly }, (links) => verify(options, links));
   } catch (thrown) {
     if (!options.signal.aborted) throw thrown;
@@ -107,6 +109,7 @@ async function checkMembers(run: VerificationRun): Promise<void> {
       run.problems.push(t`The cluster has a member that is not in the profile: ${name || t`${id} (never started)`}.`);
     if (run.isMidMove) return;
     for (const member of run.members) {
+      // A member that is not listed was reported above, so the default lets it pass here.
       const { peerUrls = [member.peerUrl] } = findListed(members, member) ?? {};
       if (!peerUrls.includes(member.peerUrl))
         run.problems.push(
@@ -123,12 +126,14 @@ async function dialFromHosts(run: VerificationRun): Promise<void> {
   const timeouts = { ...TIMEOUTS, ...run.timeouts };
   await Promise.all(
     [...run.transports].map(async ([from, transport]) => {
-      const peer = run.peerCredentials?.(from);
+      const peerCredentials = run.peerCredentials?.(from);
       const jobs = run.members
         .filter(({ name }) => name !== from)
         .flatMap(({ name: to, clientUrl, peerUrl }) => [
           { subject: { from, to, what: 'handshake' as const }, url: clientUrl, credentials: run.credentials },
-          ...(peer ? [{ subject: { from, to, what: 'peer' as const }, url: peerUrl, credentials: peer }] : []),
+          ...(peerCredentials
+            ? [{ subject: { from, to, what: 'peer' as const }, url: peerUrl, credentials: peerCredentials }]
+            : []),
         ]);
       await forEachHost(
         jobs,

@@ -111,7 +111,7 @@ export const observeCluster = (
         askFirst(orderedLinks, ({ client }) => client.members()),
         samples.some(({ quorumRead }) => quorumRead) ? findUsers(orderedLinks) : undefined,
       ]);
-      const [storageVersion, ...others] = new Set(samples.map((sample) => sample.storageVersion));
+      const [storageVersion, ...otherStorageVersions] = new Set(samples.map((sample) => sample.storageVersion));
       const leader = samples.find(({ memberId, leaderId }) => memberId !== undefined && memberId === leaderId);
       const viaSsh = samples.filter((sample) => sample.viaSsh && sample.reachable).map(({ endpoint }) => endpoint.name);
       const versions = samples.flatMap(({ endpoint, version }) => (version ? [[endpoint.name, version]] : []));
@@ -125,7 +125,7 @@ export const observeCluster = (
         serving: samples.filter(({ quorumRead }) => quorumRead).map(({ endpoint }) => endpoint.name),
         ...(viaSsh.length > 0 && { viaSsh }),
         ...(leader && { leader: leader.endpoint.name }),
-        ...(storageVersion && others.length === 0 && { storageVersion }),
+        ...(storageVersion && otherStorageVersions.length === 0 && { storageVersion }),
         ...(users && { users }),
       };
     } catch (thrown) {
@@ -148,9 +148,11 @@ export const askWithQuorum = <T>(target: ClusterTarget, ask: (client: Link['clie
     const samples = await sampleLinks(links);
     const isLeader = (index: number) => samples[index]?.memberId === samples[index]?.leaderId;
     const linksWithQuorum = links.flatMap((link, index) =>
-      samples[index]?.quorumRead ? [{ link, first: isLeader(index) }] : [],
+      samples[index]?.quorumRead ? [{ link, isLeader: isLeader(index) }] : [],
     );
-    const orderedLinks = linksWithQuorum.sort((a, b) => Number(b.first) - Number(a.first)).map(({ link }) => link);
+    const orderedLinks = linksWithQuorum
+      .sort((a, b) => Number(b.isLeader) - Number(a.isLeader))
+      .map(({ link }) => link);
     return askFirst(orderedLinks, ({ client }) => ask(client));
   });
 
@@ -235,7 +237,10 @@ const describeTimeout = ({ leader, quorum }: ClusterHealth, seconds: number): st
     ? t`The cluster did not form within ${seconds} s: ${quorum}.`
     : t`Not all members were ready within ${seconds} s: ${quorum}.`;
 
-/** A member that is dialed only from its own host cannot be seen again once that SSH connection is lost. */
+/**
+ * Whether the host itself does not answer; a refused connection shows that it is up. For a member that is dialed only
+ * from its own host, a lost SSH connection counts too.
+ */
 function isHostAbsent({ failure, failedAt }: Sample, { fromHosts }: ClusterTarget): boolean {
   if (fromHosts && failedAt === 'tcp') return failure !== 'refused';
   return failure === 'timeout' || failure === 'unreachable';
@@ -243,6 +248,7 @@ function isHostAbsent({ failure, failedAt }: Sample, { fromHosts }: ClusterTarge
 
 /** Why each member is not ready yet; empty if all are. Pure. */
 export function listWaitReasons(health: ClusterHealth): WaitReason[] {
+  // A `silent` member accepts connections without answering, so it has started and is not absent.
   const absent = health.members
     .filter((member) => !member.up && member.sample.failure !== 'silent')
     .map(({ name }) => name);
@@ -258,15 +264,15 @@ function getWaitReason(
   leader: string | undefined,
 ): string | undefined {
   const missing = absent.filter((each) => each !== name);
-  const others =
+  const cause =
     missing.length === 0
       ? t`the members are still discovering each other`
       : t`${missing.join(', ')} ${pluralize(missing.length, t`has`, t`have`)} not joined yet`;
   if (sample.failure === 'refused') return t`not started yet: nothing is listening on its client port`;
   if (sample.failure === 'silent' && leader !== undefined) return t`not responding, although ${leader} is the leader`;
   // etcd opens its port at once but serves it only when it has joined a quorum.
-  if (sample.failure === 'silent' || (up && sample.leaderId === '0')) return t`waiting for a leader: ${others}`;
+  if (sample.failure === 'silent' || (up && sample.leaderId === '0')) return t`waiting for a leader: ${cause}`;
   if (!up) return sample.error ?? t`belongs to a different cluster`;
-  if (role !== 'learner' && sample.quorumRead === false) return t`waiting for quorum: ${sample.complaint ?? others}`;
+  if (role !== 'learner' && sample.quorumRead === false) return t`waiting for quorum: ${sample.complaint ?? cause}`;
   return undefined;
 }

@@ -24,7 +24,7 @@ export const RUN_DEFRAG = t`run "defrag"`;
 export function listMemberWarnings(
   member: Omit<MemberHealth, 'remarks'>,
   {
-    foreign,
+    foreign: isInOtherCluster,
     leaderId,
     jobWarnings,
   }: { foreign: boolean; leaderId: string | undefined; jobWarnings: readonly string[] },
@@ -32,13 +32,13 @@ export function listMemberWarnings(
   const { sample, renewalFailure } = member;
   const warnings: string[] = [];
   if (sample.error !== undefined) warnings.push(sample.error);
-  if (foreign) warnings.push(t`belongs to a different cluster`);
+  if (isInOtherCluster) warnings.push(t`belongs to a different cluster`);
   if (sample.complaint !== undefined) warnings.push(sample.complaint);
   warnings.push(...listExpiryWarnings(member));
   if (renewalFailure !== undefined)
     warnings.push(t`certificate renewal is failing on its host. ${renewalFailure} Run the doctor to find out why.`);
   warnings.push(...jobWarnings);
-  if (sample.failedAt !== undefined || foreign) return warnings;
+  if (sample.failedAt !== undefined || isInOtherCluster) return warnings;
   return [...warnings, ...listRunningMemberWarnings(member, leaderId)];
 }
 
@@ -56,14 +56,16 @@ function listExpiryWarnings({ daysLeft, isShortLived }: Pick<MemberHealth, 'days
 function listRunningMemberWarnings(member: Omit<MemberHealth, 'remarks'>, leaderId: string | undefined): string[] {
   const { sample, lag, role } = member;
   const warnings: string[] = [];
+  // `mismatched`: its peers expect TLS. `listed`: the member list has an http URL too, so they can connect.
   if (member.plainPeer === 'mismatched')
     warnings.push(t`its peer port does not use TLS: other members cannot connect to it, but anyone else can`);
   // Plain HTTP on the client port has its own warning.
   if (member.plainPeer === 'listed' && sample.tls !== 'plain')
     warnings.push(t`its peer port does not use TLS: traffic between members is unencrypted`);
   if (sample.alarms.length > 0) warnings.push(t`alarm ${sample.alarms.join(', ')}`);
-  if (leaderId !== undefined && ![undefined, '0', leaderId].includes(sample.leaderId))
-    warnings.push(t`sees a different leader: an election is in progress, or it is partitioned`);
+  // etcd reports the leader ID "0" if a member has no leader.
+  const seesOtherLeader = leaderId !== undefined && ![undefined, '0', leaderId].includes(sample.leaderId);
+  if (seesOtherLeader) warnings.push(t`sees a different leader: an election is in progress, or it is partitioned`);
   if (lag !== undefined && lag > MAX_APPLY_GAP) warnings.push(t`${lag} entries behind the leader`);
   const unappliedEntries = (sample.raftIndex ?? 0) - (sample.raftAppliedIndex ?? sample.raftIndex ?? 0);
   if (unappliedEntries > MAX_APPLY_GAP)
@@ -97,6 +99,7 @@ const FORECAST_DAYS = 90;
 export function listClusterWarnings(
   members: readonly MemberHealth[],
   view: {
+    /** Names of voting members that were not sampled. */
     unseen: readonly string[];
     leaderId: string | undefined;
     forecast: Forecast | undefined;

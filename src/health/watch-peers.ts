@@ -36,12 +36,12 @@ export class PeerWatcher {
   /** Checks at intervals, and when a member or its quorum comes or goes. Only the first call waits for the result. */
   async update(samples: readonly Sample[]): Promise<PeerFaults> {
     const up = samples.filter(({ failedAt }) => failedAt === undefined);
-    const members = up.map(({ endpoint, quorumRead }) => `${endpoint.url} ${quorumRead}`).join();
+    const memberStates = up.map(({ endpoint, quorumRead }) => `${endpoint.url} ${quorumRead}`).join();
     const last = this.#lastCheck;
-    const isDue = last?.members !== members || performance.now() - last.at >= CHECK_INTERVAL_MS;
+    const isDue = last?.members !== memberStates || performance.now() - last.at >= CHECK_INTERVAL_MS;
     if (this.#isChecking || !isDue) return this.#faults;
-    if (last?.members !== members) this.#withoutMetrics.clear();
-    this.#lastCheck = { at: performance.now(), members };
+    if (last?.members !== memberStates) this.#withoutMetrics.clear();
+    this.#lastCheck = { at: performance.now(), members: memberStates };
     this.#isChecking = true;
     const checking = this.#check(up).then((faults) => {
       this.#faults = faults;
