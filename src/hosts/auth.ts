@@ -38,12 +38,14 @@ export class Login {
   readonly #keyLabels: readonly string[];
   #hasTriedNone = false;
   readonly #isPasswordPreset: boolean;
+  /** Resolves when it is this host's turn to ask for the password. */
   #passwordTurn: Promise<void> | undefined;
   #password: string | undefined;
   #passwordTries = 0;
   #keyboardTries = 0;
   /** The host asked for more than the password, such as a one-time code. */
   #hasExtraPrompts = false;
+  /** The authentication methods that the host offers. */
   #methods: readonly string[] = [];
   /**
    * A key has just signed. If `next` is called after that, the host refused the signature or requires a second method
@@ -53,6 +55,7 @@ export class Login {
 
   /** Resolves when this login has succeeded or failed. */
   readonly #ended: Promise<void>;
+  /** The connection calls this to resolve `#ended`. */
   readonly end: () => void;
 
   constructor(
@@ -112,7 +115,8 @@ export class Login {
         }),
       };
     }
-    // The user may have a hardware key or a certificate. connect.ts then tries the ssh program before any password.
+    // `mustWait` is true if the user has a key that only the ssh program can use, such as a hardware key or a
+    // certificate. This login then ends without a prompt, and connect.ts tries that program first.
     const { prompts } = this.#target;
     if (prompts && (offers('password') || offers('keyboard-interactive')) && (await prompts.mustWait())) {
       prompts.areHeldBack = true;
@@ -128,6 +132,7 @@ export class Login {
       if (this.#passwordTries === 0) this.tried.push(t`password: none provided`);
       this.#passwordTries = TRIES;
     }
+    // Once the password attempts are used up or declined, this method would only ask for the same password again.
     if (offers('keyboard-interactive') && this.#keyboardTries < TRIES && this.#passwordTries !== TRIES) {
       this.#keyboardTries++;
       this.tried.push('keyboard-interactive');
@@ -136,6 +141,7 @@ export class Login {
     return false;
   }
 
+  /** @param notes why keys could not be used @param detail ssh2's error message */
   createError(notes: readonly string[], detail?: string): WizardError {
     const { host, user, port, hostname } = this.#target;
     const hasTooManyTries = detail !== undefined && /too many authentication/i.test(detail);

@@ -15,6 +15,7 @@ interface Connected {
 
 interface Bastion {
   connected: Promise<Connected>;
+  /** How many connections go through it. */
   users: number;
   release: () => Promise<void>;
 }

@@ -29,6 +29,7 @@ const IDLE_TIMEOUT_MS = 5000;
 /** Timeout of the whole sudo call. It is only a backstop, since each script has its own timeout. */
 const CALL_TIMEOUT_MS = 60 * 60_000;
 
+/** Lines that scripts/batch-check.sh prints: it waits for input, and it has accepted the password. */
 const READY = '@etcd-wizard-ready';
 const ACCEPTED = '@etcd-wizard-accepted';
 const PASSWORD_CHECK = fillScript(checkTemplate, { READY, ACCEPTED, PASSWORD_RIGHT, PASSWORD_NOT_WANTED });
@@ -50,7 +51,7 @@ interface Step extends Record<Stream, PassThrough> {
   finish(code: number): void;
 }
 
-/** The bytes with which the command's input begins if boot.sh loads the script; otherwise none. */
+/** A long script (`loads`) is sent at the start of the input, where boot.sh reads it. Returns those bytes, or none. */
 const getFrame = ({ loads }: AnnouncedScript): Buffer => (loads === undefined ? Buffer.of() : scriptThenInput(loads));
 
 /** True if the command runs that script, and fits into a request. */
@@ -107,6 +108,7 @@ export class Batch {
     const { input = Buffer.of(), args = [], ...rest } = options;
     if (announced === undefined || !Buffer.isBuffer(input)) return undefined;
     const data = input.subarray(getFrame(announced).length);
+    // A request has the script's index, the number of arguments and the input's length, then one argument per line.
     const requestLines = [`${this.#scripts.indexOf(announced)} ${args.length} ${data.length}`, ...args];
     const start = async () => {
       clearTimeout(this.#idleTimer);
@@ -199,6 +201,7 @@ export class Batch {
       if (line.includes(ACCEPTED)) step.finish(PASSWORD_RIGHT);
     }
     if (status === undefined) return;
+    // The mark comes once on each stream. The first gives the exit status, and the second ends the step.
     if (step.code !== undefined) step.finish(step.code);
     step.code = Number(status);
     this.#restartIdleTimer();

@@ -37,6 +37,7 @@ export async function buildBundleStream(bundle: FileBundle): Promise<Buffer> {
 
   if (bundle.backupFolder !== undefined) manifest.push(['backup', checkPath(bundle.backupFolder)]);
   for (const folder of bundle.folders) manifest.push(['folder', ...formatOwnership(folder), checkPath(folder.path)]);
+  // Each set is unpacked into its own staging folder. An `own` line applies to the `file` lines after it.
   sets.forEach(({ folder, files, version }, index) => {
     const staging = `s${index}`;
     manifest.push(['set', staging, version ? 'version' : 'files', checkPath(folder)]);
@@ -52,6 +53,7 @@ export async function buildBundleStream(bundle: FileBundle): Promise<Buffer> {
       const entry = `${staging}/${name}`;
       if (Buffer.isBuffer(file.content)) entries.push({ name: entry, content: file.content });
       else {
+        // This content is not sent. The host copies it from a file that it already has, and verifies the checksum.
         assertValid(/^[0-9a-f]{64}$/.test(file.content.sha256), file.content.sha256, t`is not a SHA-256 checksum`);
         checkFileName(file.content.copyOf);
         manifest.unshift(['copy', entry, file.content.copyOf]);
@@ -64,6 +66,7 @@ export async function buildBundleStream(bundle: FileBundle): Promise<Buffer> {
     checkFileName(path);
     manifest.push(['remove', path]);
   }
+  // `after` is a script that runs once the files are in place.
   if (bundle.after !== undefined) entries.unshift({ name: 'after', content: Buffer.from(bundle.after) });
   entries.unshift({
     name: 'manifest',

@@ -15,7 +15,7 @@ export interface PutOptions {
 }
 
 /**
- * Writes the bundle and runs its `after`. Links are replaced, never followed; a folder in a file's place is refused.
+ * Writes the bundle and runs its `after` script. Links are replaced, never followed; a folder in a file's place is refused.
  * @returns standard output of `after`
  * @throws WizardError `remote` with the step, the cause and the last lines of standard error; `bad-input` for paths
  * that are not absolute, normal and printable; whatever `Transport.exec` throws.
@@ -46,6 +46,7 @@ export async function putBundle(
 
 function createBundleError(host: string, stderr: string, stdout: string, status: number | string): WizardError {
   const lines = stderr.split('\n').filter((line) => line.trim() !== '');
+  // The script tags lines of standard error: "@ " names the stage that it reached, "@! " an error, "@df " a line of df.
   const tagged = (tag: string) => lines.findLast((line) => line.startsWith(tag))?.slice(tag.length);
   const evidence = lines.filter((line) => !line.startsWith('@')).slice(-10);
   const reached = tagged('@ ') ?? 'starting';
@@ -59,24 +60,26 @@ function createBundleError(host: string, stderr: string, stdout: string, status:
     });
   }
   const step = `install files: ${reached}`;
-  const touched =
+  const filesState =
     reached === 'renaming'
       ? t`Some files may be new and others old; the next run will finish the update.`
       : t`No existing files were changed.`;
-  const [, source, size, , free, , at] = /^(.*?) +(\d+) +(\d+) +(-?\d+) +(\S+) +(.*)$/.exec(tagged('@df ') ?? '') ?? [];
-  if (at !== undefined && /No space left|quota|Wrote only|short write/i.test(stderr)) {
+  // The columns of df: source, size, used, free, percentage, mount point.
+  const [, source, size, , free, , mountPoint] =
+    /^(.*?) +(\d+) +(\d+) +(-?\d+) +(\S+) +(.*)$/.exec(tagged('@df ') ?? '') ?? [];
+  if (mountPoint !== undefined && /No space left|quota|Wrote only|short write/i.test(stderr)) {
     // A bundle has a few dozen KiB: with far more free space, inodes or a quota are exhausted.
-    const inodes = Number(free) > 4096;
-    const cause = inodes
+    const hasFreeSpace = Number(free) > 4096;
+    const cause = hasFreeSpace
       ? t`${source} has ${free} of ${size} KiB free but cannot store more files: it is out of inodes or over quota.`
       : t`${source} has ${free} of ${size} KiB free, which is not enough for the new files.`;
-    return new WizardError('remote', t`The file system ${at} is full`, {
+    return new WizardError('remote', t`The file system ${mountPoint} is full`, {
       host,
       step,
-      why: `${cause} ${touched}`,
+      why: `${cause} ${filesState}`,
       next: [
-        ...(inodes ? [t`Check the usage on the host:`, `df -i ${quote(at)}`] : []),
-        t`Free up space on ${at}, then run the same command again.`,
+        ...(hasFreeSpace ? [t`Check the usage on the host:`, `df -i ${quote(mountPoint)}`] : []),
+        t`Free up space on ${mountPoint}, then run the same command again.`,
       ],
       evidence,
     });
@@ -86,7 +89,7 @@ function createBundleError(host: string, stderr: string, stdout: string, status:
     return new WizardError('remote', t`The file system has become read-only`, {
       host,
       step,
-      why: t`${reason}. The kernel remounts a failing disk or SD card read-only and logs the reason. ${touched}`,
+      why: t`${reason}. The kernel remounts a failing disk or SD card read-only and logs the reason. ${filesState}`,
       next: [
         t`Check the log on the host:`,
         'sudo dmesg | grep -i -e error -e read-only',
@@ -98,7 +101,7 @@ function createBundleError(host: string, stderr: string, stdout: string, status:
   return new WizardError('remote', t`Could not install the files`, {
     host,
     step,
-    why: `${why}. ${touched}`,
+    why: `${why}. ${filesState}`,
     next: [t`Fix that, then run the same command again.`],
     evidence,
   });

@@ -9,7 +9,7 @@ import { execBehindGate, isDropbear } from './dropbear.ts';
 /** What a transport needs from a connection, whether ssh2 or the ssh program made it. */
 export interface SshConnection {
   /**
-   * The command may also end with these errors.
+   * Starts a command. Its `ended` promise may later reject with the same errors.
    * @throws ChannelRefused before anything ran; what `createLostError` makes for a connection that broke
    */
   start(command: string, createLostError: () => WizardError): Promise<RunningCommand>;
@@ -42,6 +42,7 @@ export class ChannelRefused extends Error {}
 function startOnChannel(client: Client, command: string, createLostError: () => WizardError): Promise<RunningCommand> {
   return new Promise((resolve, reject) => {
     const onOpened = (error: (Error & { reason?: unknown }) | undefined, channel: ClientChannel) => {
+      // A numeric `reason` is the server's code for refusing the channel.
       if (error)
         return reject(typeof error.reason === 'number' ? new ChannelRefused(error.message) : createLostError());
       const ended = new Promise<Exit>((resolveExit, rejectAsLost) => {

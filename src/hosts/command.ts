@@ -70,6 +70,7 @@ export function runCommand(
         finish();
         resolve({ ...exit, stdout: stdout.all(), stderr: stderr.all(), elapsedMs: performance.now() - began });
       }, fail);
+      // The timeout or an abort may have come while the command was starting.
       if (isDone) void started.stop();
       else if (typeof input === 'function') pipeInput(started, input(), fail);
       else started.stdin.end(input);

@@ -1,6 +1,7 @@
 /**
- * Opens connections to the hosts of a profile, all at once. Every SSH connection starts here, behind the guard of
- * withheld.ts. A host is reached through ssh2; through the ssh program, if only that can use the user's key; or without
+ * Opens connections to the hosts of a profile, all at once. Every SSH connection starts here, and withheld.ts first
+ * refuses hosts that may be stolen.
+ * A host is reached through ssh2; through the ssh program, if only that can use the user's key; or without
  * SSH, if it is this computer.
  */
 
@@ -35,7 +36,7 @@ export interface ConnectOptions extends TargetOptions {
   listWithheld(): Promise<readonly WithheldHost[]>;
   /** From the environment or a file; tried once on each host. */
   sudoPassword?: string;
-  /** `questions` has the login password from the environment or a file. */
+  /** The login password comes from the environment or a file, so `questions` supplies it without a prompt. */
   isPasswordPreset?: boolean;
   /**
    * Secrets that earlier connections have used successfully. Without it, secrets are shared only among these
@@ -86,6 +87,7 @@ async function listKnownMembers(
   options: TargetOptions,
 ): Promise<KnownMember[]> {
   const members = hosts.map(async ({ name, address, ssh, lastSeen }, index) => {
+    // With `ssh.host`, the SSH destination does not depend on the member's address.
     if (lastSeen === undefined || ssh.host !== undefined) return [];
     const resolving =
       lastSeen.address === address ? targets[index] : resolveTarget(name, lastSeen.address, ssh, options);
@@ -152,6 +154,7 @@ async function createConnector(options: ConnectOptions, members?: Promise<KnownM
       onWait: (reason) => session.onWait(name, reason),
     };
     let hasSshOnlyKey: Promise<boolean> | undefined;
+    // The login calls `mustWait` before a password prompt, and sets `areHeldBack` if it skipped the prompt for that.
     const prompts = {
       areHeldBack: false,
       mustWait: () => {
@@ -173,6 +176,7 @@ async function createConnector(options: ConnectOptions, members?: Promise<KnownM
       } catch (failure) {
         if (failure instanceof WizardError) throw failure;
         const reason = t`ssh reports: ${(failure as Error).message}`;
+        // The ssh program failed too. If password prompts were skipped, ssh2 tries again, now with them.
         if (!prompts.areHeldBack) throw withReason(refusal, reason);
         return await openWithSsh2(name, target).catch((secondError: unknown) => {
           throw withReason(asWizardError(secondError), reason);
@@ -187,6 +191,7 @@ async function createConnector(options: ConnectOptions, members?: Promise<KnownM
       const target = await (resolving ?? resolveTarget(name, address, ssh, options));
       await assertNotWithheld(host, target, withheld, options);
       reportState(name, 'connecting', `${target.user}@${target.hostname}`);
+      // A login to the user's own account on this computer needs no SSH.
       if (!isOwnLogin(target, options)) return await openWithFallback(host, target);
       // The address is this computer's. If another machine's host key is recorded for it, the member is that other
       // machine.

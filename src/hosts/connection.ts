@@ -31,7 +31,7 @@ export interface Session extends LoginSession {
  * since OpenSSH 9.8: 15 s to 10 min), or while too many other logins are under way.
  */
 const THROTTLED_GREETING = /^(?:Not allowed at this time|Exceeded MaxStartups)/;
-/** With the default `readyMs`: a retry every 5 s, for 90 s. */
+/** A throttled connection is retried this often per `readyMs`, for this many times `readyMs`: by default every 5 s, for 90 s. */
 const RETRIES_PER_TIMEOUT = 3;
 const THROTTLED_TIMEOUTS = 6;
 
@@ -40,6 +40,8 @@ const THROTTLED_TIMEOUTS = 6;
  * prompt.
  */
 const SLOW_PROMPT_MS = 500;
+/** Limits the reconnections after sshd has closed the connection during a prompt. */
+const MAX_ATTEMPTS_AFTER_PROMPT = 5;
 
 /** A direct connection, or a channel of a bastion's connection. */
 export interface Route {
@@ -62,7 +64,7 @@ export const DIRECT: Route = { dial: dialDirectly };
 export async function openConnection(target: SshTarget, session: Session, route: Route): Promise<Client> {
   const deadline = performance.now() + session.readyMs * THROTTLED_TIMEOUTS;
   for (let attempt = 1; ; attempt++) {
-    const trace: Trace = { prompt: false, greeting: '' };
+    const trace: Trace = { hasWaitedForPrompt: false, greeting: '' };
     try {
       return await openOnce(target, session, route, trace);
     } catch (thrown) {
@@ -73,7 +75,7 @@ export async function openConnection(target: SshTarget, session: Session, route:
           t`its sshd is temporarily refusing connections from this computer ("${trace.greeting}")`,
         );
         await pause(session.readyMs / RETRIES_PER_TIMEOUT, session.signal);
-      } else if (!trace.prompt || attempt >= 5) throw thrown;
+      } else if (!trace.hasWaitedForPrompt || attempt >= MAX_ATTEMPTS_AFTER_PROMPT) throw thrown;
     }
   }
 }
@@ -81,7 +83,7 @@ export async function openConnection(target: SshTarget, session: Session, route:
 /** What happened on a connection that failed. */
 interface Trace {
   /** The user answered a prompt, or waited for another host's one. */
-  prompt: boolean;
+  hasWaitedForPrompt: boolean;
   /** The first line that the server sent. */
   greeting: string;
 }
@@ -113,7 +115,7 @@ async function openOnce(target: SshTarget, session: Session, route: Route, trace
         if (error instanceof WizardError) fail(error);
       });
       return result.finally(() => {
-        trace.prompt ||= performance.now() - began > SLOW_PROMPT_MS;
+        trace.hasWaitedForPrompt ||= performance.now() - began > SLOW_PROMPT_MS;
         clearTimeout(timer);
         if (!isDone) startTimer();
       });

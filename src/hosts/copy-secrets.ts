@@ -35,6 +35,7 @@ export async function readCopySecrets(
     });
     if (code !== 0) continue;
     const text = stdout.toString();
+    // Hides the secret in all later output. The `s3` file has the access key ID on its first line, and the secret on its second.
     registerSecret(name === 's3' ? text.split('\n')[1] : text);
     if (COPY_SECRET_FORMS[name].test(text)) secrets[name] = text;
   }

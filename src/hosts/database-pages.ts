@@ -5,13 +5,14 @@ import { BoltError, BoltFile, type ReadAt } from '../etcd/bolt.ts';
 import READ_DATABASE from './scripts/read-database.sh';
 import type { Transport } from './transport.ts';
 
-/** Holds both meta pages at the largest page size. */
+/** The file is fetched in blocks of 128 KiB. The first holds both of bbolt's meta pages, even at the largest page size. */
 const BLOCK_BYTES = 1 << 17;
 const MAX_ATTEMPTS = 40;
 /** A damaged file may refer to any number of pages. */
 const MAX_BLOCKS = 64;
 const MAX_READS = 1000;
 const READ_TIMEOUT_MS = 20_000;
+/** The script's exit status if there is no database. */
 const EXIT_NO_DATA = 72;
 
 type Fetch = (blocks: readonly number[]) => Promise<Buffer | undefined>;

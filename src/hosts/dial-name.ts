@@ -39,6 +39,7 @@ export function dialName(dialer: NameDialer, name: string, timeoutMs: number, si
       stop.abort();
     };
     const succeed = (socket: Duplex) => {
+      // The result is already decided, so this late connection is closed.
       if (stop.signal.aborted) return void socket.on('error', () => undefined).destroy();
       finish();
       resolve(socket);

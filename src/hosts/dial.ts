@@ -32,7 +32,7 @@ export function toDialError(error: unknown): DialError {
 interface DirectOptions {
   timeoutMs?: number;
   signal?: AbortSignal | undefined;
-  /** Gets all addresses of a name, in the same tick. */
+  /** Called for each address of a name, with all calls in the same tick. */
   onAddress?: (address: string) => void;
 }
 
@@ -146,6 +146,7 @@ export function classifyDialFailure(
   elapsedMs: number,
 ): DialError['reason'] {
   const text = error.message;
+  // Without SSH's reason code, the server did not answer: the connection itself has ended.
   if (typeof error.reason !== 'number') return 'closed';
   if (error.reason === PROHIBITED || error.reason === UNKNOWN_TYPE) return 'prohibited';
   if (/refused/i.test(text)) return 'refused';

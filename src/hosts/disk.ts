@@ -63,6 +63,7 @@ function parseTimes(text: string): number[] {
   );
   if (individualTimes.length > 0) return individualTimes.sort((a, b) => a - b);
   // If dd reports no times, disk.sh prints two totals instead: for writes with a flush, and for writes without.
+  // Each line has dd's conv options, the total in hundredths of a second, and the number of writes.
   const [flushed, unflushed] = [...text.matchAll(/^notrunc\S* (\d+) (\d+)$/gm)].map(([, hundredths, count]) => ({
     count: Number(count),
     mean: (Number(hundredths) * 10) / Number(count),

@@ -12,7 +12,7 @@ import type { Client, ClientChannel } from 'ssh2';
  */
 export const GATE = "sh -c 'read line || { sleep 10; exit 1; }' && ";
 
-/** Each failure needs another command's exit, so only a server that runs no commands at all reaches this. */
+/** The bug strikes only when another command exits, so this limit is reached only if the server runs no commands at all. */
 const MAX_ATTEMPTS = 50;
 
 /** Matches every version of Dropbear, because some systems hide the version number. */

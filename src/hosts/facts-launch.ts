@@ -15,6 +15,7 @@ import { listLines, parseTexts } from './facts-system.ts';
 export const parseLaunch = (records: readonly FactRecord[], usualVersion: string | undefined): LaunchFacts => ({
   unitFiles: listUnitFiles(records),
   manifests: listLines(records, 'manifest'),
+  // Only the host's own files, not those inside a container.
   texts: parseTexts(records).filter(({ inside }) => inside === ''),
   missing: listLines(records, 'missing'),
   programs: parsePrograms(records, usualVersion),
@@ -30,8 +31,9 @@ export function listManagerEnvironment(records: readonly FactRecord[]): string[]
  * The unit file, then its drop-ins. systemd applies those in the order of their names, whichever folder they are in.
  */
 export function listUnitFiles(records: readonly FactRecord[], unit?: string): string[] {
+  const isWanted = (id: string | undefined) => unit === undefined || id === unit;
   const paths = records.flatMap(({ key, fields: [id, path] }) =>
-    key === 'unitfile' && path && id === (unit ?? id) ? path : [],
+    key === 'unitfile' && path && isWanted(id) ? path : [],
   );
   const dropIns = paths.filter((path) => path.endsWith('.conf'));
   return [

@@ -8,11 +8,12 @@ export interface FactRecord {
 }
 
 export interface FactReport {
-  /** From FACTS_AS_ROOT_SCRIPT; absent if FACTS_SCRIPT ran alone. */
+  /** How the account can become root. Like `uid` and `user`, it is printed by the wrapper scripts/facts-as-root.sh only. */
   privilege?: string;
   uid?: number;
   user?: string;
   records: FactRecord[];
+  /** The output has its final `end` record. */
   complete: boolean;
 }
 
@@ -57,6 +58,7 @@ export function parseFactReport(text: string): FactReport {
 
 /** Reads the host's clock from a `@etcd-wizard-clock` line, epoch milliseconds. busybox has whole seconds only. */
 export function parseClock(text: string): { epochMs: number; resolutionMs: number } | undefined {
+  // The line has epoch seconds, directly followed by nine digits of nanoseconds if `date` supports them.
   const [, seconds, fraction] = /^@etcd-wizard-clock (\d{9,11}?)(\d{9})?(?:\D.*)?$/m.exec(text) ?? [];
   if (seconds === undefined) return undefined;
   if (fraction !== undefined) return { epochMs: Number(seconds) * 1000 + Number(fraction) / 1e6, resolutionMs: 0 };

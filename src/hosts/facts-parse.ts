@@ -22,6 +22,7 @@ const MAX_CONTENT = 256 * 1024;
 
 export interface ParseContext {
   host: string;
+  /** What the script was asked for, such as the files to read and the names to resolve. */
   questions: FactQuestions;
   user: string;
   uid: number;
@@ -85,7 +86,8 @@ export function parseFacts(records: readonly FactRecord[], context: ParseContext
     files: parseFiles(records, context.questions),
     dataDirs: parseDataDirs(records, context.questions),
     services: parseServices(records, context.questions),
-    // The doctor's evidence leaves this computer in support bundles, so it gets no whole files.
+    // The doctor's evidence leaves this computer in support bundles, so with `discover` the files that start
+    // etcd (`launch`) are left out.
     ...(context.questions.launch && !context.questions.discover && { launch: parseLaunch(records, etcd?.version) }),
     etcdUser: field('etcduser') === 'yes',
     cores: Number(field('cores') ?? 0),
@@ -130,6 +132,7 @@ function readFirstAnswers(
   return Object.fromEntries(answers.flatMap(([question, [first]]) => (first ? [[question, first]] : [])));
 }
 
+/** The template from which cloud-init rewrites /etc/hosts, and what DNS alone says about the names. */
 function readCloudInit(records: readonly FactRecord[], questions: FactQuestions): HostFacts['cloudInit'] {
   const path = records.find(({ key }) => key === 'hoststemplate')?.fields[0] ?? '';
   // The wizard later writes to this path as root, so the host must not be able to name any other file.
@@ -239,6 +242,7 @@ const parseDataDirs = (records: readonly FactRecord[], { dataDirs }: FactQuestio
       const unreadable = findRecord(records, 'denied', path) ? true : undefined;
       const state = { exists: mode !== undefined, hasWal: wal === 'yes', empty: empty === 'yes', unreadable };
       const otherDatabases = records.filter(({ key, fields }) => key === 'otherdatabase' && fields[0] === path);
+      // The IDs of etcd processes that have a database other than this directory's open.
       const notUsedBy = otherDatabases.map(({ fields }) => Number(fields[1]));
       return [path, { path, ...state, mode, owner, group, ...(notUsedBy.length > 0 && { notUsedBy }) }];
     }),
@@ -286,6 +290,7 @@ function parseServices(records: readonly FactRecord[], { services }: FactQuestio
             needsReload: NeedDaemonReload === 'yes',
           },
         ];
+      // systemd does not know the service, so OpenRC's record is used.
       const [, state, enabled] = findRecord(records, 'rc', name)?.fields ?? [];
       return [
         name,

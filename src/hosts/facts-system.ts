@@ -8,6 +8,7 @@ export const listLines = (records: readonly FactRecord[], key: string): string[]
   records.filter((record) => record.key === key).map(({ fields }) => fields.join('\t'));
 
 export function parseAddresses(records: readonly FactRecord[]): HostFacts['addresses'] {
+  // DHCP leases, as "index:2" or "name:eth0". The addresses come from `ip`, or else from `ifconfig`.
   const leases = new Set(records.filter(({ key }) => key === 'lease').map(({ fields }) => fields.join(':')));
   const addresses = listLines(records, 'ip').flatMap((line) => {
     const [, index, name = '', family, address] = /^(\d+): +(\S+) +(inet6?) +([0-9a-fA-F.:]+)/.exec(line) ?? [];
@@ -86,6 +87,7 @@ export function parseMounts(records: readonly FactRecord[]): Mount[] {
       .filter(({ key }) => key === 'fs')
       .map(({ fields: [block, total, free, type, ...path] }) => [path.join('\t'), { block, total, free, type }]),
   );
+  // `real` is the path's nearest existing folder with links resolved, and `absent` the rest, which does not exist yet.
   return records
     .filter(({ key }) => key === 'mount')
     .flatMap(({ fields: [path = '', real = '', absent = ''] }) => {
@@ -140,10 +142,11 @@ export function parseEtcdProcesses(records: readonly FactRecord[], hostNow: numb
   for (const record of records) {
     const { key, fields } = record;
     if (key === 'etcdprocess') processes.push({ fields, ownRecords: new Map() });
+    // A line of /proc/PID/status is stored under its own name, such as "Uid".
     else processes.at(-1)?.ownRecords.set(key === 'status' ? (fields[0]?.split(' ')[0] ?? '') : key, record);
   }
   return processes.flatMap(({ fields, ownRecords }) => {
-    const [pid = '', user = '', service, cwd, exe, container, version, limit, used, output] = fields;
+    const [pid = '', user = '', service, cwd, exe, container, version, fileLimit, openFileCount, output] = fields;
     if (!/^\d+$/.test(pid)) return [];
     const data = (name: string) => ownRecords.get(name)?.data.toString() ?? '';
     const status = (name: string) => ownRecords.get(name)?.fields[0]?.split(/\s+/).slice(1).filter(Boolean) ?? [];
@@ -184,7 +187,10 @@ export function parseEtcdProcesses(records: readonly FactRecord[], hostNow: numb
         container: container || undefined,
         cwd: cwd || undefined,
         output: output || undefined,
-        openFiles: Number(used) > 0 ? { used: Number(used), limit: Number(limit) || undefined } : undefined,
+        openFiles:
+          Number(openFileCount) > 0
+            ? { used: Number(openFileCount), limit: Number(fileLimit) || undefined }
+            : undefined,
         uid: uid === undefined ? undefined : Number(uid),
         gid: gid === undefined ? undefined : Number(gid),
         groups: status('Groups').join(','),
@@ -226,8 +232,9 @@ export const parseOpenssl = (records: readonly FactRecord[]): string | undefined
   listLines(records, 'apkinstalled').flatMap((line) => /^openssl-(\d\S*) /.exec(line)?.[1] ?? [])[0];
 
 export function parsePackage(records: readonly FactRecord[]): HostFacts['package'] {
-  const word = records.find(({ key }) => key === 'package')?.fields[0] ?? '';
-  const manager = word === 'apt' || word === 'apk' || word === 'dnf' ? word : 'none';
+  const reportedManager = records.find(({ key }) => key === 'package')?.fields[0] ?? '';
+  const manager =
+    reportedManager === 'apt' || reportedManager === 'apk' || reportedManager === 'dnf' ? reportedManager : 'none';
   if (manager === 'apk') return { manager, ...parseApkPackage(records) };
   const [name = 'etcd', , version] = findInstalled(records, /^etcd/) ?? [];
   const canBePurged = listLines(records, 'installed').some((line) => line.startsWith('etcd-server\tconfig-files\t'));
@@ -254,6 +261,7 @@ function parseApkPackage(records: readonly FactRecord[]): Omit<HostFacts['packag
   const installed = installedVersions.get('etcd');
   // A simulation that succeeds without this package leaves it as it is.
   const candidate = changes.get('etcd') ?? (output.some((line) => line.startsWith('OK')) ? installed : undefined);
+  // Without package lists, "no such package" proves nothing. `none` means that the repositories have no etcd.
   const hasLists = records.some(({ key }) => key === 'lists');
   if (installed === undefined && candidate === undefined)
     return hasLists && output.some((line) => /\betcd \(no such package\)/.test(line)) ? { none: true } : {};

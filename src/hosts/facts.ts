@@ -36,7 +36,7 @@ interface GatherOptions {
 
 export interface HostReport {
   facts: HostFacts;
-  /** All that the script reported: with the question `discover` the doctor reads more from it. */
+  /** The script's raw records. If `discover` was asked for, the doctor finds the host's etcd instances in them. */
   records: FactRecord[];
 }
 
@@ -48,8 +48,9 @@ export const gatherFacts = async (...parameters: Parameters<typeof inspectHost>)
   (await inspectHost(...parameters)).facts;
 
 /**
- * Runs the facts script as root if possible, and sets `transport.privilege`. A sudo password takes a second round trip. With the
- * privilege `none` (`try`) the script runs as the current user.
+ * Runs the facts script as root if possible, and sets `transport.privilege`. A sudo password takes a second round trip. If the
+ * transport's privilege is already `none`, as for the `try` command, the script runs as the current user.
+ * @param asked what to gather. `separately` reads the files one by one
  * @throws WizardError `remote` for an invalid answer, `privilege` if sudo refuses, and errors of `exec`
  */
 export async function inspectHost(
@@ -72,6 +73,8 @@ export async function inspectHost(
   };
   // The local transport has no prompt for a sudo password, so the facts of the current user have to do.
   const canAskPassword = transport.kind !== 'local';
+  // The wrapper's modes: `plain` never becomes root. `auto` and `ask` do so if that needs no password. If sudo needs one,
+  // `ask` skips the report, because the script runs again below.
   const elevation = canAskPassword ? 'ask' : 'auto';
   const mode = transport.privilege === 'none' ? 'plain' : elevation;
   prepareTls();

@@ -100,6 +100,7 @@ export class HostKeys {
       throw createRevokedError(target, key, `${verdict.entry.file}:${verdict.entry.line}`);
     const entry = this.#createEntry(names, key);
     if (await this.#recognize(target, key, verdict.state === 'changed')) {
+      // The member has moved here, so its key replaces those of the host that had this address before.
       const otherEntries = allEntries.filter(
         (each) => !each.marker && coversName(each.names, names) && !each.key.equals(key),
       );
@@ -128,9 +129,10 @@ export class HostKeys {
   async #recognize(target: SshTarget, key: Buffer, isChanged: boolean): Promise<boolean> {
     const member = this.#findMember(target);
     if (member === undefined) return false;
-    const own = await this.#verifyMember(member.target, key);
-    if (own.state === 'known') return true;
-    if (own.state === 'revoked') throw createRevokedError(target, key, `${own.entry.file}:${own.entry.line}`);
+    const atFormerAddress = await this.#verifyMember(member.target, key);
+    if (atFormerAddress.state === 'known') return true;
+    if (atFormerAddress.state === 'revoked')
+      throw createRevokedError(target, key, `${atFormerAddress.entry.file}:${atFormerAddress.entry.line}`);
     // An unknown key at an unchanged address is not compared with other members, because hosts cloned from one image
     // share their key.
     if (!isChanged && !member.hasMoved) return false;
@@ -138,7 +140,8 @@ export class HostKeys {
       const { state } = await this.#verifyMember(other.target, key);
       if (state === 'known') throw new OtherMemberError(target.host, target.hostname, other.target.host);
     }
-    if (!isChanged && own.state === 'changed' && !this.#acceptNew) throw createStrangerError(target, member.target);
+    if (!isChanged && atFormerAddress.state === 'changed' && !this.#acceptNew)
+      throw createStrangerError(target, member.target);
     return false;
   }
 
@@ -157,6 +160,7 @@ export class HostKeys {
    * @returns fingerprints of all keys that the host had: a reinstalled host has lost those of every type
    */
   async #confirmChange(target: SshTarget, key: Buffer, old: KnownHostEntry, allEntries: readonly KnownHostEntry[]) {
+    // A marker is @revoked or @cert-authority.
     const unmarkedEntries = allEntries.filter(({ marker }) => marker === undefined);
     const formerEntries = unmarkedEntries.filter(({ names }) => coversName(names, getName(target)));
     const owner = unmarkedEntries.find((entry) => entry.key.equals(key) && !formerEntries.includes(entry));

@@ -210,7 +210,7 @@ export class Identities {
 
 const encodePublicKey = (key: ParsedKey): string => key.getPublicSSH().toString('base64');
 
-/** A key from the profile must be usable. Other keys only get a note, and a default key that is missing not even that. */
+/** A key from the profile must be usable. Other keys only get a note, except a missing default key, which is normal. */
 function reportUnusableFile(
   target: SshTarget,
   { path, from }: SshTarget['identityFiles'][number],
@@ -236,7 +236,7 @@ function createAgentIdentity(agent: BaseAgent, key: ParsedKey, label: string): I
   };
 }
 
-/** Reads the type name of the key blob at an offset. */
+/** Reads the type name of the key blob at an offset. The blob's length and the name's length, 4 bytes each, come first. */
 const readTypeName = (blob: Buffer, at: number): string =>
   blob.toString('latin1', at + 8, at + 8 + blob.readUInt32BE(at + 4));
 

@@ -58,6 +58,7 @@ export function formatEntry({ marker, names, type, key, replaces, member }: Know
  * @param name as {@link formatKnownHostsName} returns it
  */
 export function dropReplaced(entries: readonly KnownHostEntry[], name: string): KnownHostEntry[] {
+  // By fingerprint: the index of the last entry that replaces that key. Only entries before it are dropped.
   const replacedAt = new Map<string, number>();
   for (const [index, { names, replaces = [] }] of entries.entries())
     if (names === name) for (const fingerprint of replaces) replacedAt.set(fingerprint, index);

@@ -70,14 +70,24 @@ export async function takeLock(transport: Transport, options: LockOptions): Prom
     }
     const output = result.stdout.toString();
     const lastRelease = /^released\t(.+)$/m.exec(output)?.[1];
-    const [state, age = '0', holderCluster = '', name = '', held = ''] = (output.split('\n')[0] ?? '').split('\t');
-    const holder = t`${cleanLine(name) || t`an unknown user`} (cluster ${cleanLine(holderCluster) || t`name unknown`})`;
-    return { refused: result.code === 2, state, lastRelease, age: formatDuration(Number(age) * 1000), holder, held };
+    // The state is `stale` if an old lock was replaced. The age is in seconds.
+    const [state, age = '0', holderCluster = '', holderName = '', holderRun = ''] = (output.split('\n')[0] ?? '').split(
+      '\t',
+    );
+    const holder = t`${cleanLine(holderName) || t`an unknown user`} (cluster ${cleanLine(holderCluster) || t`name unknown`})`;
+    return {
+      refused: result.code === 2,
+      state,
+      lastRelease,
+      age: formatDuration(Number(age) * 1000),
+      holder,
+      holderRun,
+    };
   };
 
   let attempt = await runLockScript('take');
-  const hasHolderEnded = attempt.refused && hasEnded(attempt.held);
-  if (hasHolderEnded) attempt = await runLockScript('take', attempt.held);
+  const hasHolderEnded = attempt.refused && hasEnded(attempt.holderRun);
+  if (hasHolderEnded) attempt = await runLockScript('take', attempt.holderRun);
   if (attempt.refused) {
     throw new WizardError('locked', t`${host} is locked by another run`, {
       host,
@@ -99,6 +109,7 @@ export async function takeLock(transport: Transport, options: LockOptions): Prom
   };
   return {
     host,
+    // `fields[2]` is the run's id, as it is written in the lock.
     transport: guardTransport(transport, [path, fields[2] ?? ''], refresh),
     refresh,
     // A run that has died released nothing.
@@ -136,6 +147,7 @@ const guardTransport = (transport: Transport, lock: readonly string[], refresh: 
   async exec(script, options = {}) {
     const args = [...lock, ...(options.args ?? [])];
     const result = await transport.exec(KEEP_LOCK + script, { ...options, args });
+    // `refresh` throws the error that names the new holder.
     if (result.code === LOCK_LOST) await refresh();
     return result;
   },

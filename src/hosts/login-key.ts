@@ -21,6 +21,7 @@ export interface LoginKey {
   isNew: boolean;
 }
 
+/** The script's exit status if this key was removed from the host as stolen. */
 const EXIT_STOLEN_KEY = 77;
 
 /** Hosts log in at once, and only one of them may generate the key. */

@@ -6,7 +6,7 @@ export class Output {
   readonly #chunks: Buffer[] = [];
   readonly #decoder = new StringDecoder('utf8');
   readonly #onLine: ((line: string) => void) | undefined;
-  /** A private key takes several lines, which are reported one by one. */
+  /** Removes private keys. It keeps state, because a key spans several lines, which are reported one by one. */
   readonly #filter = new KeyFilter();
   #size = 0;
 

@@ -13,6 +13,7 @@ export const INTERNAL_INTERFACE =
 export function listOwnAddresses(): string[] {
   if (process.platform !== 'linux') return [];
   try {
+    // The default route has the destination 00000000.
     const [, defaultDevice] = /^(\S+)\t0{8}\t/m.exec(readFileSync('/proc/net/route', 'utf8')) ?? [];
     return Object.entries(networkInterfaces())
       .filter(([device]) => !INTERNAL_INTERFACE.test(device))

@@ -57,6 +57,7 @@ export function parsePrivilege(output: string, account: Account): Privilege {
     case 'doas':
       return method;
     case 'sudo-password':
+      // Any other message from sudo means that a password would not help.
       if (/a password is required|^$|interactive authentication is required/i.test(detail)) return method;
       throw createSudoError(account, detail);
     case 'doas-password':
@@ -71,6 +72,7 @@ export function parsePrivilege(output: string, account: Account): Privilege {
         t`The host returned: ${hostOutput || t`nothing`}.`,
         [t`Try it manually:`, account.testCommand],
       );
+    // The method is `none`, and the detail names the host's package manager.
     default:
       throw fail(t`${user} cannot become root on ${host}.`, t`Neither sudo nor doas is installed on the host.`, [
         t`Log in as root (ssh: { user: root } in the profile), or run this as root on ${host}:`,
@@ -143,7 +145,7 @@ export function createSudoError({ host, user, testCommand }: Account, output: st
   return createError(text === '' ? t`No reason was given.` : text, [t`Try it manually:`, testCommand]);
 }
 
-/** True if boot.sh started but got only the end of its script (a syntax error) or none of it (its status 71). */
+/** boot.sh reads the real script from its input. True if it got only that script's end (a syntax error) or nothing (status 71). */
 export const isInputLost = (code: number | null, stderr: string): boolean =>
   code === 71 || /^sh: .*syntax error/im.test(stderr);
 

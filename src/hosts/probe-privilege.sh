@@ -4,6 +4,7 @@
 answer() { printf '@MARK@ %s %s\n' "$1" "$(printf %s "$2" | tr '\n' ' ')"; exit 0; }
 [ "$(id -u)" = 0 ] && answer root
 LC_ALL=C; export LC_ALL
+## $how: the method if a password is needed. $free: a method that works without one. $said: the detail to print.
 how=none
 # Without sudo and doas, reports the package manager that could install one.
 said=apt

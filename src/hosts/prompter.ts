@@ -36,6 +36,7 @@ export class PromptQueue {
 
   acceptHostKey(key: HostKeyQuestion): Promise<boolean> {
     const ask = () => this.#questions.acceptHostKey(key);
+    // A front end that shows all hosts' keys in one prompt needs them at once, so they are not queued.
     return this.#questions.groupsHostKeys ? ask() : this.#askInTurn(ask);
   }
 
@@ -49,7 +50,7 @@ export class PromptQueue {
    * @param wrong a rejected answer: asks again, unless another connection already did
    * @param account offers the secret that worked for the same account name on another host; Enter accepts it. It is never tried
    *   without consent: that would reveal another host's password to this one, and a wrong guess counts towards a lockout
-   * @param mayBeRight the host refused it together with other answers, so it may come again
+   * @param mayBeRight the host rejected `wrong` together with other answers, such as a one-time code, so it may be tried again
    * @returns undefined without an answer, or if the same wrong one comes again (from a file, for example)
    */
   secret(question: SecretQuestion, wrong?: string, account?: string, mayBeRight = false): Promise<string | undefined> {
@@ -83,7 +84,7 @@ export class PromptQueue {
     this.#accepted.secrets.set(id, { secret, account, host });
   }
 
-  /** Runs the searches for an account's secret one by one, so that the second host can be offered the secret of the first. */
+  /** Lets hosts with the same account name ask for and test their password one by one, so that each can be offered the last one. */
   searchInTurn<T>(account: string, search: () => Promise<T>): Promise<T> {
     const enqueue = this.#accepted.searches.get(account) ?? createQueue();
     this.#accepted.searches.set(account, enqueue);

@@ -7,7 +7,7 @@ import { createHash } from 'node:crypto';
 import { parseKnownHosts } from './known-hosts.ts';
 
 const MAGIC = 'SSHKRL\n\0';
-/** Version of the format, number, date, flags. */
+/** After the magic come the format's version (4 bytes), then the list's version, date and flags (8 bytes each). */
 const HEADER_LENGTH = MAGIC.length + 4 + 3 * 8;
 
 /**
@@ -22,6 +22,7 @@ export function listsKey(file: Buffer, key: Buffer): boolean {
     // A text file is parsed as known_hosts, after a dummy host name is put before each key.
     return parseKnownHosts(file.toString().replace(/^[ \t]*(?=\S)/gm, 'any '), '').some((each) => each.key.equals(key));
   let at = HEADER_LENGTH;
+  // A field is a 4-byte length and that many bytes.
   const readField = (): Buffer => {
     const start = at + 4;
     at = start + file.readUInt32BE(at);
@@ -31,6 +32,7 @@ export function listsKey(file: Buffer, key: Buffer): boolean {
   // Skips a reserved field and the comment.
   readField();
   readField();
+  // A section is a type byte and one field, which holds a field for each key or hash.
   while (at < file.length) {
     const hash = HASH_BY_SECTION_TYPE[file.readUInt8(at)];
     at += 1;

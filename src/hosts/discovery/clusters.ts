@@ -61,6 +61,7 @@ export const areInSameCluster = (one: EtcdInstance, other: EtcdInstance): boolea
  */
 function listClusterMembers(first: EtcdInstance, others: readonly EtcdInstance[]): EtcdInstance[] {
   const members = [first];
+  // The loop also visits the members that it appends, so indirect references are followed.
   for (const member of members) {
     for (const other of others) {
       const isNameTaken = members.some((each) => getSetting(each, 'name') === getSetting(other, 'name'));
@@ -95,6 +96,7 @@ function listNames(etcd: EtcdInstance): string[] {
 
 /** Where it listens on its host. `address` is '' for all addresses. */
 export function listHostPorts(etcd: EtcdInstance): { address: string; port: string }[] {
+  // A container with its own network listens on the host only at its published (`outside`) ports.
   const published = etcd.manager?.container?.network?.ports;
   if (published) return published.flatMap(({ outside }) => (outside ? { address: '', port: String(outside) } : []));
   const urls = ['listen-client-urls', 'listen-peer-urls'].flatMap((flag) => getSetting(etcd, flag).split(','));
@@ -114,6 +116,7 @@ export function sharesData(one: EtcdInstance, other: EtcdInstance): boolean {
   const [own, others] = [one, other].map((etcd) => {
     const value = getSetting(etcd, 'data-dir');
     const { path, inside, from } = etcd.locate(value);
+    // `inside` is set for a path in a container, and `from` if a host folder is mounted there.
     const isOnHost = value !== '' && path.startsWith('/') && (inside === undefined || from !== undefined);
     return isOnHost ? path : undefined;
   });
@@ -131,7 +134,7 @@ function competesForResources(one: EtcdInstance, other: EtcdInstance): boolean {
   );
 }
 
-/** @param all the best candidates first. The clusters keep that order. */
+/** @param all the host's instances, the one that the user most likely means first. The clusters keep that order. */
 export function listClusters(all: readonly EtcdInstance[]): HostCluster[] {
   const inUse = all.filter((etcd) => !isUnused(etcd));
   const clusters: HostCluster[] = [];
@@ -141,8 +144,8 @@ export function listClusters(all: readonly EtcdInstance[]): HostCluster[] {
     const ungroupedInstances = inUse.filter((each) => !groupedInstances.includes(each));
     const instances = listClusterMembers(etcd, ungroupedInstances);
     const names = sortByName(instances).flatMap(listNames);
-    const foreignNames = inUse.filter((each) => !instances.includes(each)).flatMap(listNames);
-    const name = names.find((each) => !foreignNames.includes(each)) ?? names.at(-1) ?? '';
+    const namesInOtherClusters = inUse.filter((each) => !instances.includes(each)).flatMap(listNames);
+    const name = names.find((each) => !namesInOtherClusters.includes(each)) ?? names.at(-1) ?? '';
     clusters.push({
       name,
       names,

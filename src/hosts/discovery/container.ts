@@ -36,6 +36,7 @@ export function parseContainer(fields: readonly string[], output: string): EtcdS
   const oomText = getField(inspection, 'OOMKilled') === true ? ', its memory limit was reached (OOMKilled)' : '';
   const state = [`${status}${oomText}`, field('Error')].filter(Boolean).join(', ');
   const storage = getField(getField(inspection, 'GraphDriver'), 'Data');
+  // The overlay folders on the host that form the container's root, uppermost first.
   const layers = [toText(getField(storage, 'UpperDir')), ...toText(getField(storage, 'LowerDir')).split(':')].filter(
     (each) => each.startsWith('/'),
   );
@@ -71,13 +72,13 @@ export function parseContainer(fields: readonly string[], output: string): EtcdS
         extraHosts: network && parseExtraHosts(inspection),
         compose: parseCompose(field, composeCommand),
         layers,
-        // dockerd --userns-remap stores images in a folder with that name pattern.
+        // A user namespace is set for this container, or for all: dockerd --userns-remap stores images under UID.GID/overlay2.
         hasOwnUsers:
           !/^(host)?$/.test(field('UsernsMode')) || layers.some((each) => /\/\d+\.\d+\/overlay2\//.test(each)),
       },
       launch,
       state,
-      // A container that failed to start was not stopped on purpose.
+      // Idle means stopped on purpose. `state` differs from `status` after an error or an out-of-memory kill.
       isIdle: status !== 'restarting' && status !== 'created' && !isActive && exitCode === 0 && state === status,
       isActive,
       exitCode: isActive ? undefined : exitCode,
@@ -108,10 +109,11 @@ function parseNetwork(inspection: unknown): NonNullable<EtcdService['container']
     .filter((address) => address !== '');
   const bindings = getField(inspection, 'PortBindings');
   const ports = Object.entries(typeof bindings === 'object' && bindings !== null ? bindings : {}).flatMap(
-    ([port, all]: [string, unknown]) => {
+    // `inside` is the container's port, and `outside` the port that is published on the host.
+    ([port, hostBindings]: [string, unknown]) => {
       const inside = Number(/^(\d+)\/tcp$/.exec(port)?.[1]);
       if (!(inside > 0)) return [];
-      return toArray(all).map((each) => {
+      return toArray(hostBindings).map((each) => {
         const outside = Number(toText(getField(each, 'HostPort')));
         return { inside, outside: outside || undefined };
       });
@@ -160,6 +162,7 @@ export function assignToUnits(units: readonly EtcdService[], containers: readonl
     getEtcdArguments(launch.command)
       ?.map(({ value }) => value)
       .join('\0');
+  // A unit matches by the container's name. One that names no container matches by etcd's arguments.
   const findUnitOf = (container: EtcdService): EtcdService | undefined =>
     units.find(
       ({ launch: { container: run } }) =>

@@ -1,10 +1,10 @@
 /** Selects the limits, user and sandbox settings of a systemd unit. */
 import type { Directive } from './types.ts';
 
-/** Only the last value counts (systemd.exec, systemd.resource-control). */
+/** Directives of which only the last value counts (systemd.exec, systemd.resource-control). */
 const SINGLE_VALUE =
   /^(?:Limit[A-Z]+|Memory(?:Max|High|Limit)|TasksMax|User|Group|WorkingDirectory|RootDirectory|ProtectSystem|ProtectHome|PrivateNetwork)$/;
-/** Values accumulate; an empty one resets them. */
+/** Directives whose values accumulate; an empty one resets them. */
 const LIST_VALUE =
   /^(?:ReadOnly|ReadWrite|Inaccessible)Paths$|^(?:IPAddress(?:Allow|Deny)|RestrictAddressFamilies|SystemCallFilter|EnvironmentFile|ExecStart(?:Pre)?)$/;
 const PROXY = /(?:^|[\s"'])((?:https?|all)_proxy)=\S/i;
@@ -19,6 +19,7 @@ export function selectDirectives(settings: readonly Directive[]): Directive[] {
     if (proxy !== undefined) directives.push({ key, value: proxy, from });
     const isSingle = SINGLE_VALUE.test(key);
     if (isSingle || (LIST_VALUE.test(key) && value === '')) directives = directives.filter((each) => each.key !== key);
+    // Of a command, only the program is kept.
     if ((isSingle || LIST_VALUE.test(key)) && value !== '')
       directives.push({ key, value: key.startsWith('ExecStart') ? (value.split(/\s/)[0] ?? '') : value, from });
   }

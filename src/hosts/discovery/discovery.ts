@@ -20,6 +20,7 @@ import { readUnitState } from './unit-state.ts';
 
 export function parseDiscovery({ records, facts }: HostReport): Discovery {
   const texts = parseTexts(records);
+  // Prefers the file as the given process or container sees it. An empty `inside` stands for the host.
   const findText: Discovery['findText'] = (path, inside = '') => {
     const candidates = texts.filter((each) => each.path === posix.normalize(path));
     return candidates.find((each) => each.inside === String(inside)) ?? candidates.find((each) => each.inside === '');
@@ -27,6 +28,7 @@ export function parseDiscovery({ records, facts }: HostReport): Discovery {
   const listRecords = (key: string) => records.filter((record) => record.key === key);
   // systemd shows a unit once for each of its names, and Debian's etcd.service is also etcd2.service.
   const units = uniqueBy(parseUnitProperties(records), ({ Id = '' }) => Id);
+  // `machine` marks a process in another network namespace without a known container. It counts as another host's.
   const processes = facts.etcdProcesses.filter(({ container }) => container !== 'machine');
   const discovery: Discovery = {
     processes: processes.filter(({ argv }) => !isProxy(argv[1])),
@@ -42,6 +44,7 @@ export function parseDiscovery({ records, facts }: HostReport): Discovery {
       ),
     ],
     programs: parsePrograms(records, facts.etcd?.version),
+    // The script prints a `runs` record if a kubelet is running.
     kubelet: listRecords('runs').length > 0,
     findText,
     denied: listRecords('unread').map(({ fields: [path = ''] }) => path),
@@ -73,6 +76,7 @@ function parseSystemdService(
   const file = (path: string) => findText(path)?.text;
   const managerEnvironment = listManagerEnvironment(records);
   const launch = parseUnit({ name: id, hostname, texts, file, isMissing, managerEnvironment });
+  // Only units that start etcd or a container are of interest.
   if (launch === undefined || !(launch.container ?? getEtcdArguments(launch.command))) return [];
   const state = readUnitState(properties);
   return [

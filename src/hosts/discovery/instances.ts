@@ -23,6 +23,7 @@ const STARTS_CONTAINER: Record<EtcdService['kind'], boolean> = {
 /** An etcd instance of a host, running or not. */
 export interface EtcdInstance {
   process?: EtcdProcess;
+  /** The service, pod or container that starts it. */
   manager?: EtcdService;
   /** "systemd: etcd.service", "by hand" */
   label: string;
@@ -69,10 +70,13 @@ function isOtherMember(etcd: EtcdInstance, wanted: MemberTarget, isOnlyInstance:
   const { process, manager, effective } = etcd;
   const hasKnownUrls = getSetting(etcd, 'listen-client-urls') !== '' && effective.configFile?.broken === undefined;
   const isInContainer = process?.container !== undefined || (manager !== undefined && STARTS_CONTAINER[manager.kind]);
-  if ((wanted.clientUrl ?? wanted.peerUrl) === undefined || isInContainer) return false;
+  const hasWantedUrl = (wanted.clientUrl ?? wanted.peerUrl) !== undefined;
+  if (!hasWantedUrl || isInContainer) return false;
   if (isUnused(etcd)) return true;
   if (!hasKnownUrls) return false;
-  return rateMatch(etcd, wanted) === 0 && !(isOnlyInstance && wanted.name.includes(':'));
+  // Without a profile, a member is named after its endpoint, host:port.
+  const mayBeForwarded = isOnlyInstance && wanted.name.includes(':');
+  return rateMatch(etcd, wanted) === 0 && !mayBeForwarded;
 }
 
 /** The default service of a newly installed package: never configured, with the host's name and the usual ports. */
@@ -205,6 +209,7 @@ const createConfigReader =
   (discovery: Discovery, manager?: EtcdService, process?: EtcdProcess): LaunchInput['configFile'] =>
   (name) => {
     const absolutePath = resolvePath(name, manager, process);
+    // The file of a containerized etcd is recorded under its process ID, or under its container's ID if it is stopped.
     const inside = process ? process.container && process.pid : manager?.kind === 'container' && manager.name;
     const { path } = toHostPath(absolutePath, manager?.launch.mounts);
     const file = discovery.findText(absolutePath, inside || undefined) ?? discovery.findText(path);
@@ -254,11 +259,11 @@ export function isConflicting(one: EtcdInstance, other: EtcdInstance): boolean {
     const urls = ['listen-client-urls', 'listen-peer-urls'].flatMap((flag) => getSetting(etcd, flag).split(','));
     return urls.flatMap((url) => parsePort(url) ?? []);
   };
-  const named = (etcd: EtcdInstance, flag: string) =>
+  const findExplicit = (etcd: EtcdInstance, flag: string) =>
     etcd.effective.settings.find((each) => each.flag === flag && each.kind !== 'default');
-  const [name, data] = [named(one, 'name'), named(one, 'data-dir')];
+  const [name, data] = [findExplicit(one, 'name'), findExplicit(one, 'data-dir')];
   return (
-    (name !== undefined && name.value === named(other, 'name')?.value) ||
+    (name !== undefined && name.value === findExplicit(other, 'name')?.value) ||
     (data !== undefined && one.locate(data.value).path === other.locate(getSetting(other, 'data-dir')).path) ||
     ports(one).some((port) => ports(other).includes(port))
   );

@@ -10,6 +10,7 @@ import { readUnitState } from './unit-state.ts';
 const SERVICE_NAME = 'k0scontroller';
 
 export function addK0sController(discovery: Discovery, { records }: HostReport): Discovery {
+  // The discovery script prints this record only on a k0s controller: its init system and etcd's data directory.
   const [init, dataDir] = records.find(({ key }) => key === 'k0s')?.fields ?? [];
   if (dataDir === undefined) return discovery;
   const usesOpenrc = init === 'openrc';

@@ -16,6 +16,7 @@ const FLAG_LIST = /^command_args=\$\(sed .*<<'FLAGS'\n(?<flags>[\s\S]*?)^FLAGS\n
 /** Removes a text but keeps its line breaks, so that the following lines keep their numbers. */
 const blankOut = (text: string): string => text.replace(/[^\n]/g, '');
 
+/** Each line of that list has a flag's name without its dashes, then its value. */
 function readFlagList({ path, text }: ScriptTexts['texts'][number]): SourcedValue[] {
   const list = FLAG_LIST.exec(text);
   const firstLine = text.slice(0, list?.index).split('\n').length + 1;
@@ -37,9 +38,9 @@ export function parseServiceScript({ name, texts }: ScriptTexts): LaunchConfig |
   const exported = new Set<string>();
   const value = (key: string) => variables.get(key)?.value;
   for (const { path, text } of texts) {
-    for (const { key, words, line, isExport } of parseAssignments(text, value)) {
+    for (const { key, text: assignedText, line, isExport } of parseAssignments(text, value)) {
       if (isExport) exported.add(key);
-      if (words !== undefined) variables.set(key, { value: words, from: `${path}:${line}` });
+      if (assignedText !== undefined) variables.set(key, { value: assignedText, from: `${path}:${line}` });
     }
   }
   const getVariable = (key: string) => variables.get(key);
@@ -59,6 +60,7 @@ export function parseServiceScript({ name, texts }: ScriptTexts): LaunchConfig |
   const etcdVariables = [...variables].flatMap(([key, each]) =>
     key.startsWith('ETCD_') ? [{ name: key, ...each }] : [],
   );
+  // An unexported variable still has an effect if this text uses it. Lines that only set a default (`: ${…}`) do not count.
   const referringText = [value('command_args') ?? '', ...texts.map(({ text }) => text.replace(/^\s*: .*$/gm, ''))].join(
     '\n',
   );
@@ -95,8 +97,8 @@ function listDaemonVariables(words: readonly string[], from: string): LaunchConf
 
 interface Assignment {
   key: string;
-  /** Undefined for a bare `export NAME`. */
-  words?: string;
+  /** The assigned value. Undefined for a bare `export NAME`. */
+  text?: string;
   line: number;
   isExport?: boolean;
 }
@@ -111,20 +113,21 @@ function* parseAssignments(text: string, value: (key: string) => string | undefi
   const topLevelText = text.replace(FLAG_LIST, blankOut).replace(SHELL_FUNCTION, blankOut);
   for (const { 0: command, index } of topLevelText.matchAll(SHELL_COMMAND)) {
     const line = topLevelText.slice(0, index).split('\n').length;
+    // The first pattern matches `: ${NAME:=value}`, the second `NAME=value` or `export NAME…`.
     const [, key = '', defaultValue] = /^\s*:\s+"?\$\{(\w+):?=([\s\S]*)\}"?\s*$/.exec(command) ?? [];
     const [, isExport, rest = ''] = /^\s*(export\s+)?([A-Za-z_]\w*(?:=[\s\S]*|\s*)?)$/.exec(command) ?? [];
     if (defaultValue !== undefined) {
-      if (!value(key)) yield { key, words: splitShellWords(defaultValue, value).join(' '), line };
+      if (!value(key)) yield { key, text: splitShellWords(defaultValue, value).join(' '), line };
     } else if (isExport !== undefined) {
       for (const word of splitShellWords(rest, value)) {
-        const [, name, words] = /^([A-Za-z_]\w*)(?:=([\s\S]*))?$/.exec(word) ?? [];
-        if (name !== undefined) yield { key: name, words, line, isExport: true };
+        const [, name, assignedText] = /^([A-Za-z_]\w*)(?:=([\s\S]*))?$/.exec(word) ?? [];
+        if (name !== undefined) yield { key: name, text: assignedText, line, isExport: true };
       }
     } else if (rest.includes('=')) {
       const at = rest.indexOf('=');
       // Assignments do not split values into words. After an unquoted space a command would follow.
-      const [words = ''] = splitShellWords(rest.slice(at + 1), (name) => value(name)?.replace(/\s+/g, ' '));
-      yield { key: rest.slice(0, at), words, line };
+      const [firstWord = ''] = splitShellWords(rest.slice(at + 1), (name) => value(name)?.replace(/\s+/g, ' '));
+      yield { key: rest.slice(0, at), text: firstWord, line };
     }
   }
 }

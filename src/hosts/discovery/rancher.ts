@@ -16,6 +16,7 @@ import { readUnitState } from './unit-state.ts';
 export function addRancherServers(initialDiscovery: Discovery, { records, facts }: HostReport): Discovery {
   let discovery = initialDiscovery;
   for (const { fields } of records.filter(({ key }) => key === 'rancher')) {
+    // The program, its service's name, the init system, the data directory, the process ID and the program's path.
     const [program, name = '', init, folder = '', pid, path] = fields;
     const dataDir = posix.resolve('/', folder);
     const config = discovery.findText(`${dataDir}/server/db/etcd/config`);

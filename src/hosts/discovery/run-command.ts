@@ -29,7 +29,9 @@ export function parseContainerCommand(
   const command = unwrapShell(wrapped);
   const toolIndex = command.findIndex(({ value }) => CONTAINER_TOOL.test(value));
   const tool = CONTAINER_TOOL.exec(command[toolIndex]?.value ?? '')?.[1];
+  // At most two words, such as a wrapper and its option, may come before the tool.
   if (tool === undefined || toolIndex > 2) return undefined;
+  // For commands that do not show etcd's arguments, such as `docker start NAME`. An empty name means that it is unknown.
   const withoutCommand = (name: string): LaunchConfig => ({
     command: [],
     environment: [],
@@ -59,6 +61,7 @@ export function parseContainerCommand(
   const imageArguments = rest.slice(at + 1);
   const entrypoint = listFlags('--entrypoint').at(-1);
   const words = [...(entrypoint ? [entrypoint] : []), ...imageArguments];
+  // The word "entrypoint" only holds the place of the image's own program, which is unknown.
   const isEtcd =
     image !== undefined &&
     runsEtcd([entrypoint?.value ?? 'entrypoint', ...imageArguments.map(({ value }) => value)], image.value);

@@ -15,12 +15,13 @@ import type { Discovery, EtcdService } from './types.ts';
 /** The last parameter has the states of the pod's containers from crictl, newest first. */
 export function parseStaticPod(
   path: string,
-  text: Discovery['findText'],
+  findText: Discovery['findText'],
   [newest]: readonly FactRecord[],
 ): EtcdService[] {
-  const launch = parseManifest(path, text(path)?.text ?? '');
+  const launch = parseManifest(path, findText(path)?.text ?? '');
   if (launch === undefined) return [];
   const [id = '', status = ''] = newest?.fields ?? [];
+  // The state, exit code, restart count and reason. crictl's template prints "<no value>" for a missing field.
   const [, state = '', code = '', attempt = '', reason = ''] =
     /^CONTAINER_([A-Z]+) (-?\d+|<no value>) (\d+|<no value>) ?(.*)$/.exec(status) ?? [];
   return [
@@ -61,6 +62,7 @@ export function parseManifest(path: string, text: string): (LaunchConfig & { pod
   );
   const container = containers[index];
   if (container === undefined) return undefined;
+  /** The file and line of a field of etcd's container. */
   const from = (...keys: (string | number)[]): string => {
     const node = document.getIn(['spec', 'containers', index, ...keys], true) as
       | { range?: [number, number, number] }

@@ -27,6 +27,7 @@ export function parseUnit(unit: UnitTexts): LaunchConfig | undefined {
   const nameWithoutSuffix = name.replace(/\.[a-z]+$/, '');
   const [prefix = ''] = nameWithoutSuffix.split('@');
   const instance = nameWithoutSuffix.slice(prefix.length + 1);
+  // The values of systemd's % specifiers (systemd.unit).
   const specifiers: Record<string, string> = {
     n: name,
     N: nameWithoutSuffix,
@@ -72,6 +73,7 @@ export function parseUnit(unit: UnitTexts): LaunchConfig | undefined {
   const unreadFiles = environmentFiles
     .map(({ value, from }) => ({ value: value.replace(/^-/, ''), from }))
     .filter(({ value: path }) => file(path) === undefined && !isMissing?.(path));
+  // A leading "-" makes a file optional, so only a plain absolute path has to exist.
   const missing = environmentFiles.find(({ value }) => value.startsWith('/') && isMissing?.(value));
   // The reason why systemd would refuse to start the unit, if there is one.
   let refusal = missing && { value: t`${missing.value} does not exist`, from: missing.from };

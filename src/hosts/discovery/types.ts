@@ -6,7 +6,7 @@ import type { Rancher } from '../../etcd/rancher.ts';
 import type { RuntimeName } from '../../profile/schema.ts';
 import type { SettingsFile } from '../facts-system.ts';
 
-/** Limit, user or sandbox setting of a systemd unit or drop-in. Of variables only the name. */
+/** Limit, user or sandbox setting of a systemd unit or drop-in. For an environment variable, `value` is only its name. */
 export interface Directive {
   key: string;
   value: string;
@@ -14,7 +14,7 @@ export interface Directive {
   from: string;
 }
 
-/** A container's place on one network. */
+/** A container's addresses and names on one network. */
 export interface ContainerNetwork {
   name: string;
   /** Absent while the container is stopped. */
@@ -47,6 +47,7 @@ export interface EtcdService {
   /** "systemd: etcd.service" */
   label: string;
   name: string;
+  /** The command, environment and user with which it starts etcd. */
   launch: LaunchConfig;
   /** The unit and its drop-ins, the service script and its settings, or the manifest. */
   files?: string[];
@@ -57,6 +58,7 @@ export interface EtcdService {
   exitCode?: number;
   restarts?: number;
   isEnabled?: boolean;
+  /** Its unit files have changed since systemd loaded them. */
   needsReload?: boolean;
   directives?: Directive[];
   mainPid?: number;
@@ -91,16 +93,19 @@ export interface EtcdService {
 
 export interface RunningProxy {
   pid: number;
+  /** The command, such as "etcd grpc-proxy". */
   words: string;
   endpoints: string;
 }
 
 export interface Discovery {
   processes: EtcdProcess[];
-  /** Running etcd proxies, by command: "etcd grpc-proxy". */
+  /** Running etcd proxies, each with the address that it listens on. */
   proxies: (RunningProxy & { listen: string })[];
+  /** The services, static pods and containers that start etcd. */
   managers: EtcdService[];
   programs: ProgramFact[];
+  /** Whether a kubelet is running. */
   kubelet: boolean;
   /** @param inside process or container that the path belongs to */
   findText(path: string, inside?: number | string): SettingsFile | undefined;

@@ -13,7 +13,7 @@ export function readUnitState(properties: Record<string, string>): UnitState {
     state: `${LoadState === 'masked' ? 'masked, ' : ''}${ActiveState} (${SubState}${result})`,
     isIdle: ActiveState === 'inactive' && !isEnabled,
     isActive,
-    // 1: exited by itself (CLD_EXITED of siginfo).
+    // ExecMainCode 1 (CLD_EXITED) means that the process exited by itself. Otherwise ExecMainStatus is a signal.
     exitCode: !isActive && properties.ExecMainCode === '1' ? Number(properties.ExecMainStatus) : undefined,
     restarts: Number(properties.NRestarts) || undefined,
     isEnabled,

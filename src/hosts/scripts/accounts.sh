@@ -1,6 +1,5 @@
 ## Looks up accounts without starting `id`, which saves a process. Callers fall back on `id`, since accounts may also
 ## come from LDAP or systemd.
-## `read_uids DIR`: sets `real_uid` and `effective_uid` of the process with that /proc folder.
 
 ## `read_uids DIR`: sets `real_uid` and `effective_uid` of the process of that /proc folder.
 read_uids() {

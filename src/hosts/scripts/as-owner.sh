@@ -1,6 +1,7 @@
 ## `as_owner USER TOOL WORDS...`: runs a container tool with the privileges of that user, or of this session if USER is empty. For ten
 ## seconds at most.
 
+## The calling script defines `has`, which tests whether a command exists.
 as_owner() {
   owner=$1; shift
   limited=

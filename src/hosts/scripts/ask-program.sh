@@ -1,9 +1,10 @@
 ## Asks a program such as etcd for its version. Root never runs it as root, because another account may have put it on
 ## the host.
 ## `ask_program FILE WORD`: runs FILE with the argument WORD, and sets `answer` to the first 20 lines of both outputs.
-## Root runs it as nobody, through an open file descriptor, since the path may lead to another file by then.
+## Root runs it as nobody, through an open file descriptor, since the path could be swapped for another file meanwhile.
 ## The caller sets `uid`, and `within`, the command that limits the time.
 
+## Copies at most 20 lines from its input. $room counts those that are left.
 read_answer() {
   room=20
   while [ $((room -= 1)) -ge 0 ] && { IFS= read -r row || [ -n "$row" ]; }; do printf '%s\n' "$row"; done
