@@ -1,4 +1,4 @@
-/** Checks of an adopted cluster, and of clients without TLS. */
+/** Checks of an adopted cluster (one that was set up by other means), and of clients and learners without TLS. */
 
 import { formatList, pluralize } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
@@ -18,8 +18,8 @@ import { cannotMoveLearner } from './release.ts';
 export const PLAIN_HTTP_VERSION = 'plain-http-version';
 
 /**
- * Says what changes for adopted members that still have their original setup. It blocks the plan without a quorum,
- * because they must be changed one at a time.
+ * Says what changes for adopted members that still have their original setup. Blocks the plan if there is no quorum,
+ * because these members must be changed one at a time.
  */
 export const checkAdopted: Check = (cluster) => {
   const { profileArg, input } = cluster;
@@ -38,7 +38,7 @@ export const checkAdopted: Check = (cluster) => {
   // These operations leave adopted members as they are, and report that themselves.
   if (postponesOtherWork(input) || isRenewal(input)) return [];
   if (adoptedHosts.some((view) => isTrustUpdateOnly(cluster, view))) {
-    const renamed = adoptedHosts.filter(({ layout, former: before }) => before?.service !== layout.serviceName);
+    const renamed = adoptedHosts.filter(({ layout, former }) => former?.service !== layout.serviceName);
     return renamed.length > 0
       ? stop('adopted-service', renamed, {
           what: t`${formatList(renamed, t`runs`, t`run`)} etcd under a service name other than ${renamed[0]?.layout.serviceName}.`,
@@ -63,18 +63,20 @@ export const checkAdopted: Check = (cluster) => {
   });
 };
 
+/** `former` describes a member's original setup, for as long as the member still has it. */
 const isAdopted = ({ former }: HostView): boolean => former !== undefined;
 
 const runsWithoutQuorum = ({ state, hosts }: ClusterView): boolean =>
   state !== 'running' && hosts.some((view) => isAdopted(view) && view.process !== undefined);
 
-/** Empty if the cluster does not answer: `checkAdopted` stops the run then. */
+/** The members with their original setup. Empty if they run without a quorum: `checkAdopted` stops the run then. */
 export const listAdopted = (cluster: ClusterView): HostView[] =>
   runsWithoutQuorum(cluster) ? [] : cluster.hosts.filter(isAdopted);
 
 const describeAdopted = (adoptedHosts: readonly HostView[]): string =>
   t`${formatList(adoptedHosts, t`still uses its original`, t`still use their original`)} setup`;
 
+/** Notes that this run leaves the original setup of these members unchanged. */
 export const noteKept = (adoptedHosts: readonly HostView[], why: string): Findings =>
   adoptedHosts.length > 0 &&
   note('adopted-kept', adoptedHosts, {
@@ -99,7 +101,7 @@ export function stopForAdopted(cluster: ClusterView, why: string, before = [t`Do
 /** Checks the transition period in which clients move from http to https. */
 export const checkPlainClients: Check = (cluster) => {
   const { input, hosts, profileArg } = cluster;
-  if (!input.profile.etcd.plainHttp || (postponesOtherWork(input) && hosts.some(({ former }) => former))) return [];
+  if (!input.profile.etcd.plainHttp || (postponesOtherWork(input) && hosts.some(isAdopted))) return [];
   const hostsWithOldEtcd = hosts.filter(({ version }) => version !== undefined && !canServeBoth(version));
   const remove = t`remove plainHttp: true from the profile (under etcd)`;
   if (hostsWithOldEtcd.length > 0)
@@ -119,7 +121,7 @@ export const checkPlainClients: Check = (cluster) => {
     why: t`The profile allows this (etcd.plainHttp) to give clients time to switch to https.`,
     remedy: [
       // Before the first replay no member serves https, and there is no certificate.
-      hosts.some(({ former }) => former)
+      hosts.some(isAdopted)
         ? t`After this run, give each client an https:// endpoint and a certificate:`
         : t`Give each client an https:// endpoint and a certificate:`,
       `etcd-wizard handoff etcdctl ${profileArg}`,
@@ -129,6 +131,7 @@ export const checkPlainClients: Check = (cluster) => {
   });
 };
 
+/** Blocks moving a learner's peer URL to https in the etcd versions where that would promote the learner. */
 export const checkLearnerTls: Check = ({ input, hosts }) => {
   const { observed } = input;
   if (!canChangePeerUrls(input)) return [];

@@ -25,6 +25,7 @@ const MARGIN = 8 * 2 ** 20;
 export const checkArchives: Check = (cluster) => {
   const { input, hosts } = cluster;
   if (isRenewal(input) || hosts.every(({ archive }) => archive === undefined)) return [];
+  // On these hosts, the links to the etcd binaries do not point to the wanted release yet.
   const switching = hosts.filter(({ archive }) => archive?.needsSwitch);
   return [
     checkArchitecture(cluster),
@@ -37,8 +38,8 @@ export const checkArchives: Check = (cluster) => {
 /** If the archive is unusable, the hosts of a new cluster can still use their distribution's package. */
 function offerPackage({ state, hosts }: ClusterView, finding: PreflightFinding): PreflightFinding {
   const affected = hosts.filter(({ name }) => finding.hosts.includes(name));
-  const isPossible = state === 'new' && affected.every(({ facts }) => findEtcdSource(facts).from === 'package');
-  if (finding.severity !== 'stop' || !isPossible) return finding;
+  const canUsePackage = state === 'new' && affected.every(({ facts }) => findEtcdSource(facts).from === 'package');
+  if (finding.severity !== 'stop' || !canUsePackage) return finding;
   const offer = t`Or choose the distribution’s package, in the wizard or in the profile:`;
   return { ...finding, remedy: [...finding.remedy, offer, 'etcd: { install: package }'] };
 }
@@ -92,6 +93,7 @@ function checkVersion({ input: { profile }, hosts }: ClusterView): Findings {
   });
 }
 
+/** Warns before the release replaces binaries that etcd-wizard did not install. */
 function checkForeignPrograms({ input }: ClusterView, { name, archive }: HostView): Findings {
   const conflictingPaths = archive?.conflicting ?? [];
   if (conflictingPaths.length === 0) return [];

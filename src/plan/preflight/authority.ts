@@ -1,7 +1,8 @@
-/**
- * Checks that this machine, the hosts and the profile mean the same CA. A new one is created only if neither this machine nor any
- * host has one.
- */
+// Checks that this computer, the hosts and the profile mean the same CA. A new CA is created only if neither this
+// computer nor any host has one.
+//
+// An "anchor" says on which port a CA is trusted: 'client' or 'peer'. An "own" CA is one that etcd-wizard manages
+// itself. `rotation.atOnce` marks a CA rotation in which all members restart together.
 
 import { formatList, pluralize } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
@@ -21,7 +22,7 @@ import { findCaHolders, findHostsWithUnknownCa, hasOwnToken, isOwnName } from '.
 import type { Check } from './check.ts';
 import { formatCommand } from './identity.ts';
 
-/** Names several CAs with the same problem in one sentence. */
+/** The noun for a message: "CAs", "peer CA" or "CA". */
 function formatCas(anchors: readonly Anchor[]): string {
   if (anchors.length > 1) return t`CAs`;
   return anchors[0] === 'peer' ? t`peer CA` : t`CA`;
@@ -51,7 +52,10 @@ function hasOtherSource(cluster: ClusterView, anchor: Anchor): boolean {
   return isOwnName(cluster, clusterCa.commonName) && clusterCa.selfSigned === false;
 }
 
-/** Blocking findings that a new CA resolves. Another machine may still have the trusted CA, which only the user can know. */
+/**
+ * The blocking findings that a new CA resolves, by id. `loss`: the old CA counts as lost. `needsUser`: another computer
+ * may still have the trusted CA, which only the user can know.
+ */
 const REMOVED_BY_NEW_CA: Readonly<Record<string, { loss?: 'lost'; needsUser?: true }>> = {
   'ca-expired': {},
   'ca-replaced': { needsUser: true },
@@ -67,11 +71,13 @@ export function findCaReplacement(
   findings: readonly PreflightFinding[],
   { hasUser, members }: { hasUser: boolean; members: number },
 ): { loss?: 'lost' } | undefined {
-  const stops = findings
+  // One entry for each blocking finding; undefined if a new CA does not resolve it.
+  const resolutions = findings
     .filter(({ severity }) => severity === 'stop')
     .map(({ id, hosts }) => (id === 'ca-mismatch' && hosts.length < members ? undefined : REMOVED_BY_NEW_CA[id]));
-  if (stops.length === 0 || stops.some((each) => each === undefined || (each.needsUser && !hasUser))) return undefined;
-  return { loss: stops.find((each) => each?.loss)?.loss };
+  if (resolutions.length === 0 || resolutions.some((each) => each === undefined || (each.needsUser && !hasUser)))
+    return undefined;
+  return { loss: resolutions.find((each) => each?.loss)?.loss };
 }
 
 /** A CA without its key is still trusted, so a run stops only if a certificate has to be signed now. */
@@ -174,6 +180,7 @@ function checkMissingCa(cluster: ClusterView, anchor: Anchor): Findings {
   if (!hasOwnAuthority(profile)) return [];
   const holders = findCaHolders(cluster, anchor);
   const casOnlyOnHosts = cluster.anchors.filter((each) => !state.ca[each] && findCaHolders(cluster, each).length > 0);
+  // This runs for each anchor, but one finding covers all CAs: only the first anchor reports it.
   if (holders.length > 0)
     return (
       anchor === casOnlyOnHosts[0] &&
@@ -188,6 +195,7 @@ function checkMissingCa(cluster: ClusterView, anchor: Anchor): Findings {
         ],
       })
     );
+  // The profile's fingerprint is that of the client CA.
   return (
     anchor === 'client' &&
     fingerprint !== undefined &&
@@ -219,11 +227,12 @@ function checkFingerprint(cluster: ClusterView, anchor: Anchor, clusterCa: Certi
         formatRotation(cluster),
       ],
     });
-  const offered = hasOwnAuthority(profile) ? undefined : tryInspect(input, input.authority?.anchors[anchor] ?? '');
-  if (offered && offered.fingerprint !== clusterCa.fingerprint)
+  // The CA that the external source would sign with now.
+  const signingCa = hasOwnAuthority(profile) ? undefined : tryInspect(input, input.authority?.anchors[anchor] ?? '');
+  if (signingCa && signingCa.fingerprint !== clusterCa.fingerprint)
     return stop('ca-replaced', [], {
       what: t`${source === 'vault' ? t`${input.authority?.name} now signs with` : t`${getCaField(profile)} is now`} a different CA than the one ${profile.name} trusts.`,
-      why: t`Members trust ${clusterCa.fingerprint}, but the CA is now ${offered.fingerprint}. They would reject any certificate it signs.`,
+      why: t`Members trust ${clusterCa.fingerprint}, but the CA is now ${signingCa.fingerprint}. They would reject any certificate it signs.`,
       remedy: [
         source === 'vault'
           ? t`Make the old issuer the mount’s default again, or explicitly rotate to the new CA:`
@@ -234,6 +243,7 @@ function checkFingerprint(cluster: ClusterView, anchor: Anchor, clusterCa: Certi
   return undefined;
 }
 
+/** Reports hosts that trust a CA which this computer does not know. */
 function checkHostCas(cluster: ClusterView, anchor: Anchor): Findings {
   const { input, profileArg } = cluster;
   const { profile, state } = input;
@@ -242,6 +252,8 @@ function checkHostCas(cluster: ClusterView, anchor: Anchor): Findings {
     ({ name }) => !input.allowed.joining?.includes(name),
   );
   if (hostsWithOtherCa.length === 0) return undefined;
+  // Such a rotation replaces the hosts' CA anyway, so warn only once, as it begins. An empty `from` certificate means
+  // that this computer does not have the old CA.
   if (state.rotation?.atOnce)
     return (
       state.beginsPhase === true &&
@@ -289,6 +301,7 @@ function adviseOnNewCa(cluster: ClusterView): string[] {
   ];
 }
 
+/** Reports, in one finding for all anchors, the CAs whose certificate is on this computer but whose key is not. */
 function checkCaKey(cluster: ClusterView, anchor: Anchor): Findings {
   const { profile, state } = cluster.input;
   if (!hasOwnAuthority(profile) || !canSign(state)) return [];

@@ -12,13 +12,17 @@ import { formatTakeOver } from './occupied.ts';
 export const isOwnName = ({ input }: ClusterView, name: string | undefined): boolean =>
   name?.startsWith(`${input.profile.name} etcd `) === true;
 
-/** Hosts with a CA of this cluster, recognized by our configuration beside it or by the name of our CAs. */
+/**
+ * Hosts that have a CA for a cluster of this name: either their etcd configuration names the cluster, or the CA's
+ * common name does. `anchor` selects the client CA or the peer CA.
+ */
 export const findCaHolders = (cluster: ClusterView, anchor: Anchor) =>
   cluster.hosts.flatMap((view) => {
     const path = view.layout.trust[anchor];
     const info = inspectFile(cluster.input, view.facts.files[path]);
     const isHolder = view.configuredCluster === cluster.input.profile.name || isOwnName(cluster, info?.commonName);
-    // An unused file does not count: the peer CA's file stays on the host when one CA has replaced both.
+    // A file that the configuration (`current`) does not use is ignored: the peer CA's file stays on the host after a
+    // change to one CA for both ports.
     const isUsed = view.current === undefined || Object.values(view.current).includes(path);
     return info && isHolder && isUsed ? [{ name: view.name, view, fingerprint: info.fingerprint }] : [];
   });
@@ -77,8 +81,8 @@ export const checkJoiningHost: Check = (cluster) => {
 };
 
 /**
- * Whether its configuration has this cluster's token, whatever CA it trusts. Another machine may have made a cluster of the same name,
- * or changed the CA since.
+ * Whether the host's configuration has this cluster's token, whatever CA the host trusts. The token tells this cluster
+ * from another one of the same name, and survives a change of CA.
  */
 export const hasOwnToken = ({ token }: ClusterView, { current }: HostView): boolean =>
   current?.ETCD_INITIAL_CLUSTER_TOKEN === token;

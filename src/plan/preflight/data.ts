@@ -20,11 +20,12 @@ import { adviseDataMove } from './move-data.ts';
 
 export const DATA_DIR_CHANGED = 'data-dir-changed';
 
+/** A folder that differs between the host's configuration (`before`) and the profile (`after`). */
 interface FormerFolder {
   field: 'dataDir' | 'walDir';
   before: string;
   after: string;
-  /** The profile had no such field. */
+  /** The host's configuration sets no WAL folder, so `before` is etcd's default. */
   isUnset?: boolean;
 }
 
@@ -60,7 +61,7 @@ export const checkDataDirs: Check = ({ input, profileArg, hosts }) => {
     const [{ field, before, after, isUnset } = { field: 'dataDir' as const }] = members;
     const isClusterWide = members.length === hosts.length && members.every(({ host }) => host[field] === undefined);
     const setting = isClusterWide ? `etcd.${field}` : field;
-    const place = isClusterWide ? '' : t` (under hosts, for ${formatList(members)})`;
+    const whereInProfile = isClusterWide ? '' : t` (under hosts, for ${formatList(members)})`;
     const text = {
       what: t`The profile puts the ${field === 'dataDir' ? t`data` : t`write-ahead log`} of ${formatList(members)} in ${after}, but it is currently in ${before}.`,
       why: t`A member started with an empty directory would silently create an empty cluster. A replay never moves data.`,
@@ -68,22 +69,23 @@ export const checkDataDirs: Check = ({ input, profileArg, hosts }) => {
     // The only member cannot be replaced.
     if (onlyHost !== undefined) {
       const undo = isUnset
-        ? t`To cancel the change, remove ${setting} from the profile${place}.`
-        : t`To cancel the change, restore ${setting}: ${before} in the profile${place}.`;
+        ? t`To cancel the change, remove ${setting} from the profile${whereInProfile}.`
+        : t`To cancel the change, restore ${setting}: ${before} in the profile${whereInProfile}.`;
       return stop(DATA_DIR_CHANGED, members, { ...text, remedy: [...adviseDataMove(onlyHost, profileArg), undo] });
     }
     return stop(DATA_DIR_CHANGED, members, {
       ...text,
       remedy: [
         isUnset
-          ? t`Remove ${setting} from the profile${place}, or replace the ${pluralize(members.length, t`member`, t`members one at a time`)}:`
-          : t`Restore ${setting}: ${before} in the profile${place}, or replace the ${pluralize(members.length, t`member`, t`members one at a time`)}:`,
+          ? t`Remove ${setting} from the profile${whereInProfile}, or replace the ${pluralize(members.length, t`member`, t`members one at a time`)}:`
+          : t`Restore ${setting}: ${before} in the profile${whereInProfile}, or replace the ${pluralize(members.length, t`member`, t`members one at a time`)}:`,
         ...members.map(({ name }) => formatCommand('member', 'replace', profileArg, name)),
       ],
     });
   });
 };
 
+/** Hosts without etcd data: none in the profile's folder, none in a previous folder, and no leftovers. */
 const listEmptyHosts = ({ hosts }: ClusterView): HostView[] =>
   hosts.filter((view) => !view.hasStarted && findPreviousDataFolder(view) === undefined && !hasLeftoverData(view));
 
@@ -100,8 +102,8 @@ export const checkLogs: Check = (cluster) => {
   const { profile } = input;
   const emptyHosts = listEmptyHosts(cluster);
   const lostMembers = listLostMembers(cluster);
-  const serves = isServing(input);
-  if (!serves && lostMembers.length === profile.hosts.length) {
+  const isClusterServing = isServing(input);
+  if (!isClusterServing && lostMembers.length === profile.hosts.length) {
     return stop('data-lost', lostMembers, {
       ...describeLoss(
         lostMembers,
@@ -132,7 +134,7 @@ export const checkLogs: Check = (cluster) => {
   // Without a majority the remaining members cannot add new ones.
   const { length: total } = profile.hosts;
   const isMajorityLost = lostMembers.length > 0 && total - lostMembers.length < getQuorum(total);
-  if (isMajorityLost && !serves)
+  if (isMajorityLost && !isClusterServing)
     return stop('data-lost', lostMembers, {
       ...describeLoss(
         lostMembers,
@@ -148,14 +150,14 @@ export const checkLogs: Check = (cluster) => {
       stop('wal-lost', [name], {
         ...describeLoss(
           [{ name, isOurs }],
-          serves && !isLearner(name) ? 'quorum' : undefined,
+          isClusterServing && !isLearner(name) ? 'quorum' : undefined,
           t`${name} was a member, but its data is gone (${layout.walDir ?? `${layout.dataDir}/member/wal`}).`,
           t`If started empty with its old identity, it could vote twice and lose committed writes. It must rejoin as a new member.`,
         ),
         remedy: [
           // Only a single member has no other copy of the data.
           ...(total === 1 ? adviseUnmount(cluster, lostMembers) : []),
-          ...(serves || canSkipHosts(input)
+          ...(isClusterServing || canSkipHosts(input)
             ? []
             : [
                 t`Replacing it requires quorum. Repair the other members first:`,
@@ -196,6 +198,7 @@ function describeLoss(
   what: string,
   why: string,
 ): Pick<PreflightFinding, 'what' | 'why' | 'recovery'> {
+  // `isOurs`: the host has this cluster's configuration, or a certificate of its CA.
   const isBlank = lost.every(({ isOurs }) => !isOurs);
   const loss = { problem: isBlank ? 'reinstalled' : 'data-lost', hosts: lost.map(({ name }) => name) } as const;
   return {
@@ -210,9 +213,10 @@ function wasStarted({ input: { observed, state } }: ClusterView, { name }: HostV
   return state.bootstrappedAt !== undefined;
 }
 
+/** True if no host of the profile has an IP address that the certificates issued so far name. */
 function hasOnlyNewHosts({ input }: ClusterView): boolean {
-  const former = Object.values(input.state.issued).flatMap(
+  const formerAddresses = Object.values(input.state.issued).flatMap(
     ({ certificatePem }) => tryInspect(input, certificatePem)?.ipAddresses ?? [],
   );
-  return former.length > 0 && input.profile.hosts.every(({ address }) => !former.includes(address));
+  return formerAddresses.length > 0 && input.profile.hosts.every(({ address }) => !formerAddresses.includes(address));
 }

@@ -18,26 +18,26 @@ const NEEDS_ETCDUTL = '3.6.0';
  * Whether another distribution's package includes it is known only once that is installed.
  */
 function lacksEtcdutl({ runtime, archive, version, needsPackage, facts }: HostView): boolean {
-  const { manager, optional } = facts.package;
+  const { manager, optional: getsEtcdutlPackage } = facts.package;
   return (
     !runtime.runsImage &&
     archive === undefined &&
     version !== undefined &&
     compareVersions(version, NEEDS_ETCDUTL) >= 0 &&
     !facts.etcdutl &&
-    !optional &&
+    !getsEtcdutlPackage &&
     (!needsPackage || manager === 'apk')
   );
 }
 
 /** Without etcdutl, a host would fail to save or restore its data only after much else was done. */
 export const checkRestoreTools: Check = ({ input, state, hosts }) => {
-  const restores = isRestore(input);
-  const hostsWithoutEtcdutl = input.profile.snapshots || restores ? hosts.filter(lacksEtcdutl) : [];
+  const isRestoreRun = isRestore(input);
+  const hostsWithoutEtcdutl = input.profile.snapshots || isRestoreRun ? hosts.filter(lacksEtcdutl) : [];
   const [first] = hostsWithoutEtcdutl;
   if (first === undefined) return [];
-  return (state === 'new' || restores ? stop : warn)(ETCDUTL_MISSING, hostsWithoutEtcdutl, {
-    what: restores
+  return (state === 'new' || isRestoreRun ? stop : warn)(ETCDUTL_MISSING, hostsWithoutEtcdutl, {
+    what: isRestoreRun
       ? t`Snapshots cannot be restored on ${formatList(hostsWithoutEtcdutl)}: etcdutl is missing.`
       : t`${formatList(hostsWithoutEtcdutl)} would be unable to take snapshots: etcdutl is missing.`,
     why: t`Since etcd 3.6, only etcdutl can read and restore snapshots${first.facts.package.manager === 'apk' ? t`, and the host’s etcd package does not include it` : ''}.`,

@@ -63,6 +63,7 @@ function createsIntermediate(input: PlanInput): boolean {
   const { profile, state } = input;
   const { rotation } = state;
   if (rotation === undefined) return state.ca.client === undefined && hasParentCa(profile);
+  // A rotation creates the CA in its first phase, "trust", or in its only phase if all members restart together.
   if (rotation.verified || (rotation.phase !== 'trust' && !rotation.atOnce)) return false;
   // In the first phase, the run's profile names the old CA.
   const next = rotation.cas.client?.to;
@@ -81,20 +82,21 @@ function warnOfIntermediate(input: PlanInput): Findings {
   });
 }
 
-/** Findings about the CA, and the life of its certificates. */
+/** Reports problems of the signing CA, and certificate lifetimes that are shorter than requested or need a timer. */
 export const checkSigning: Check = (cluster) => {
   const { input, profileArg, state } = cluster;
   const { authority, profile } = input;
   const { validityDays } = profile.certificates;
+  // The lifetimes to which the CA shortens certificates.
   const cappedDays = Object.values(authority?.cappedDays ?? {});
   const shortestDays = Math.min(validityDays, ...cappedDays);
   const dayRange = [...new Set([shortestDays, Math.max(...cappedDays)])].join(' to ');
   // The CA's own finding covers one that expires soon: no timer renews certificates beyond its end.
-  const isReported = authority?.findings.some(({ id }) => id === 'ca-ends-early') === true;
-  const ownCaExpiry = isReported ? undefined : checkOwnCaEnd(cluster);
-  const caExpiresSoon = isReported || ownCaExpiry !== undefined;
+  const isCaEndReported = authority?.findings.some(({ id }) => id === 'ca-ends-early') === true;
+  const ownCaExpiry = isCaEndReported ? undefined : checkOwnCaEnd(cluster);
+  const caExpiresSoon = isCaEndReported || ownCaExpiry !== undefined;
   // A user who asked for a short life knows of it.
-  const isUnexpected = validityDays >= SHORT_LIFE_DAYS && !profile.ca.vault?.renewOnHosts;
+  const isShortLifeUnexpected = validityDays >= SHORT_LIFE_DAYS && !profile.ca.vault?.renewOnHosts;
   return [
     ...(authority?.findings ?? []),
     warnOfIntermediate(input),
@@ -109,7 +111,7 @@ export const checkSigning: Check = (cluster) => {
     (authority !== undefined || state === 'new') &&
       shortestDays < SHORT_LIFE_DAYS &&
       !caExpiresSoon &&
-      (isUnexpected ? warn : note)('renew-by-timer', [], {
+      (isShortLifeUnexpected ? warn : note)('renew-by-timer', [], {
         what: t`Certificates valid for ${formatCount(shortestDays, 'day')} should be renewed on a schedule.`,
         why: t`After two-thirds of their lifetime, certs renew renews them; before that, it does nothing.`,
         remedy: getTimerLines(profile.ca, getCronSchedule(shortestDays), `etcd-wizard certs renew ${profileArg} --yes`),
@@ -118,15 +120,15 @@ export const checkSigning: Check = (cluster) => {
 };
 
 /** cron has neither the user's environment nor a terminal for prompts. */
-function getTimerLines({ source, vault }: Profile['ca'], times: string, renew: string): string[] {
+function getTimerLines({ source, vault }: Profile['ca'], schedule: string, renew: string): string[] {
   if (source !== 'vault' || vault === undefined)
     return [
       t`Add this line with crontab -e on this computer (include --ca-passphrase-file FILE if the CA key has a passphrase):`,
-      `${times} ${renew}`,
+      `${schedule} ${renew}`,
     ];
   return [
     t`Add this line with crontab -e on this computer; FILE is the full path to the credentials that "vault prepare" wrote:`,
-    `${times} ${formatVaultVariables(new URL(vault.address).origin, vault.caFile)} ${renew} --vault-credentials FILE`,
+    `${schedule} ${formatVaultVariables(new URL(vault.address).origin, vault.caFile)} ${renew} --vault-credentials FILE`,
   ];
 }
 
@@ -146,6 +148,7 @@ const GATEWAY_LOCKED_OUT = note('gateway-locked-out', [], {
   why: t`In every etcd version that has the flag, the gateway connects to its own member and rejects its certificate. etcdctl, Kubernetes and this program use gRPC and are not affected.`,
 });
 
+/** Checks `ca.allowedNames`: the name that etcd requires in a certificate. A port with such a name is "guarded". */
 export const checkAllowedNames: Check = (cluster) => {
   const { hosts, profileArg, input } = cluster;
   const guardedPorts = GUARDED_PORTS.filter((port) => input.profile.ca.allowedNames[port] !== undefined);
@@ -161,8 +164,10 @@ export const checkAllowedNames: Check = (cluster) => {
       remedy: [t`Remove the setting from the profile, or use a newer etcd.`],
     });
   });
+  // Ports whose check must wait for a later run, because not every certificate has the name yet.
   const delayedPorts = listDelayedPorts(cluster);
   const effectiveNames = listEffectiveNames(cluster);
+  // Names that the members still require, although the profile no longer does.
   const droppedNames = GUARDED_PORTS.filter((port) => !guardedPorts.includes(port)).flatMap(
     (port) => effectiveNames[port],
   );

@@ -21,17 +21,17 @@ const HOME_LAB_MINIMUM = { cores: 2, memory: 700 * 2 ** 20 };
 const KUBEADM_MINIMUM = { cores: 2, memory: 1700 * 2 ** 20 };
 
 export const checkMachineSize: Check = ({ input, hosts }) => {
-  const controlPlane = input.profile.topology === 'stacked';
-  const minimum = controlPlane ? KUBEADM_MINIMUM : HOME_LAB_MINIMUM;
+  const isControlPlane = input.profile.topology === 'stacked';
+  const minimum = isControlPlane ? KUBEADM_MINIMUM : HOME_LAB_MINIMUM;
   const smallHosts = hosts.filter(({ facts }) => facts.cores < minimum.cores || facts.memoryBytes < minimum.memory);
   if (smallHosts.length === 0) return [];
   const sizes = smallHosts.map(
     ({ name, facts }) =>
       t`${name} has ${formatCount(facts.cores, 'core')} and ${formatBytes(facts.memoryBytes)} of memory`,
   );
-  return (controlPlane ? warn : note)('small-machine', smallHosts, {
+  return (isControlPlane ? warn : note)('small-machine', smallHosts, {
     what: t`${sizes.join('; ')}: resources are low.`,
-    why: controlPlane
+    why: isControlPlane
       ? t`kubeadm refuses to create a control-plane node with less than 2 cores and 1700 MB. etcd alone would run.`
       : t`etcd recommends 2 cores and 8 GB for a small cluster (under 100 clients, 200 requests per second, 100 MB of data). A home lab can run on less if nothing else needs the host: a host that is short on memory or CPU time sends heartbeats late.`,
   });
@@ -52,6 +52,7 @@ export const checkSdCards: Check = ({ hosts }) => {
 /** A Raspberry Pi's firmware turns the memory cgroup off. etcd does not need it, but containers do. */
 export const checkMemoryCgroup: Check = ({ input, hosts, state }) => {
   const hostsWithoutCgroup = hosts.filter(({ facts }) => facts.memoryCgroup === false);
+  // Hosts where etcd is to run as a pod, and does not run yet.
   const podHosts = hostsWithoutCgroup.filter(({ runtime, process }) => runtime.runsImage && process === undefined);
   const plansK3s = state === 'new' && listConsumerKinds(input.profile).includes('k3s');
   if (podHosts.length === 0 && (hostsWithoutCgroup.length === 0 || !plansK3s)) return [];
@@ -81,26 +82,27 @@ export const checkTiming: Check = ({ input, hosts, state }) => {
       remedy: [t`Change both under etcd.extraArgs in the profile.`],
     });
   const slowest = state === 'new' ? findSlowestRoute(input.dials) : undefined;
-  const lines = slowest ? adviseOnTiming(slowest, timing) : [];
-  if (slowest === undefined || lines.length === 0) return [];
+  const timingAdvice = slowest ? adviseOnTiming(slowest, timing) : [];
+  if (slowest === undefined || timingAdvice.length === 0) return [];
   // In the profile's order.
   const distantHosts = hosts.filter(({ name }) => slowest.between.includes(name));
   return note('slow-network', distantHosts, {
     what: t`${formatList(distantHosts)} are ${slowest.roundTripMs.toFixed(0)} ms apart.`,
     why: t`Members send a heartbeat every 100 ms and elect a new leader after a second without one; both values must allow for the slowest link between members. Every write also takes that long.`,
-    remedy: lines,
+    remedy: timingAdvice,
   });
 };
 
 /** Notes members whose timing was changed by hand, since a shorter election timeout disturbs the others. */
 export const checkEqualTiming: Check = ({ hosts, state }: ClusterView) => {
   if (state === 'new') return [];
-  const timings = hosts.flatMap(({ name, process: member, current }) => {
-    const variables = member && readProcessSettings(member);
-    // With a configuration file etcd reads nothing else.
+  const timings = hosts.flatMap(({ name, process: etcdProcess, current }) => {
+    const variables = etcdProcess && readProcessSettings(etcdProcess);
+    // If etcd has a configuration file, it ignores flags and variables; `current` has the settings from the host's
+    // files.
     const effective = variables?.ETCD_CONFIG_FILE === undefined ? variables : current;
-    const found = parseTiming(effective?.ETCD_HEARTBEAT_INTERVAL, effective?.ETCD_ELECTION_TIMEOUT);
-    return effective && found ? [{ name, text: t`${found.heartbeatMs} and ${found.electionMs} ms` }] : [];
+    const timing = parseTiming(effective?.ETCD_HEARTBEAT_INTERVAL, effective?.ETCD_ELECTION_TIMEOUT);
+    return effective && timing ? [{ name, text: t`${timing.heartbeatMs} and ${timing.electionMs} ms` }] : [];
   });
   if (new Set(timings.map(({ text }) => text)).size < 2) return [];
   return note('timing-differs', timings, {

@@ -44,6 +44,7 @@ export const checkConnections: Check = (cluster) => {
     changedKeys.length > 1 ? unreachable.filter(({ changedKey }) => changedKey !== undefined) : [];
   const otherHosts = unreachable.filter((each) => !hostsWithNewKey.includes(each));
   const wasBuilt = isRunning || input.state.bootstrappedAt !== undefined;
+  // Members whose hosts do not respond at all. A host that is only now joining is no member yet.
   const silentMembers = wasBuilt
     ? listSilentHosts(cluster).filter((host) => !input.allowed.joining?.includes(host))
     : [];
@@ -97,10 +98,10 @@ export const checkPrivileges: Check = ({ hosts }) => {
   });
 };
 
-/** Unreadable keys are not replaced: they may be right. */
+/** Stops at files that cannot be read. They may be correct, so they must not be replaced. */
 export const checkReadAccess: Check = ({ hosts }) =>
   hosts.flatMap(({ name, facts }) => {
-    // An unreadable data directory could have a member's log.
+    // Data directories count too: an unreadable one could hold a member's write-ahead log.
     const paths = [...Object.values(facts.files), ...Object.values(facts.dataDirs)]
       .filter(({ unreadable }) => unreadable === true)
       .map(({ path }) => path);

@@ -33,7 +33,8 @@ export const checkPeerTls: Check = ({ input, profileArg, hosts }) => {
   const { observed, state } = input;
   const httpMembers = hosts.flatMap((view) => {
     const { name, hasStarted, member, former } = view;
-    // A change of members leaves adopted ones as they are, or says itself what has to come first.
+    // Operations such as adding a member leave adopted members (`former`: their original setup) as they are, or report
+    // themselves what has to come first.
     if (postponesOtherWork(input) && former) return [];
     const knownUrls = hasStarted ? getKnownUrls(observed, view) : [];
     return !knownUrls.includes(member.peerUrl) && becomesHttps(knownUrls, member.peerUrl) ? [{ name, knownUrls }] : [];
@@ -54,7 +55,7 @@ export const checkPeerTls: Check = ({ input, profileArg, hosts }) => {
   });
 };
 
-/** The member's peer URLs in the cluster, else those of its own configuration. */
+/** The member's peer URLs as the cluster lists them, else those in the host's configuration (`current`). */
 function getKnownUrls(observed: ObservedCluster | undefined, { name, current, member }: HostView): string[] {
   const listed = observed?.members.find((each) => each.name === name)?.peerUrls;
   return listed ?? (current?.ETCD_INITIAL_ADVERTISE_PEER_URLS ?? member.peerUrl).split(',');
@@ -66,6 +67,8 @@ export const checkRuntime: Check = ({ hosts, token }) => {
     foreign.some((other) => {
       const settings = readProcessSettings(other);
       const isPod = getServiceName(other) === undefined;
+      // `foreign` has the etcd processes that are not recognized as the member. Only the runtime of static pods has
+      // an agent: the kubelet.
       const isMember = settings.ETCD_NAME === name && settings.ETCD_INITIAL_CLUSTER_TOKEN === token;
       return isMember && !isOurs && !newcomer && isPod !== runtime.hasAgent;
     }),
@@ -82,6 +85,7 @@ export const checkRuntime: Check = ({ hosts, token }) => {
   );
 };
 
+/** Blocks the plan if a member that has data would get another name or another peer address. */
 export const checkIdentity: Check = ({ input, profileArg, hosts }) =>
   hosts.map((view) => {
     const { name, current, hasStarted, member, host } = view;
@@ -152,7 +156,10 @@ export const checkToken: Check = ({ hosts, token }) => {
   );
 };
 
-/** Members with a separate peer CA refuse members without one, so this cannot change host by host. */
+/**
+ * Blocks a change between one CA and separate client and peer CAs. Members with a separate peer CA refuse members
+ * without one, so this cannot change host by host.
+ */
 export const checkTrust: Check = ({ input: { profile, state }, profileArg, hosts }) => {
   if (state.rotation) return [];
   const wantsOneCa = profile.ca.peers === 'same';
@@ -160,7 +167,8 @@ export const checkTrust: Check = ({ input: { profile, state }, profileArg, hosts
     // An adopted member may have one CA in two files; `adopt` has compared them.
     if (former) return false;
     const [client, peer] = [current?.ETCD_TRUSTED_CA_FILE, current?.ETCD_PEER_TRUSTED_CA_FILE];
-    return hasStarted && client !== undefined && peer !== undefined && (client === peer) !== wantsOneCa;
+    const hasOneCa = client === peer;
+    return hasStarted && client !== undefined && peer !== undefined && hasOneCa !== wantsOneCa;
   });
   if (mismatchedHosts.length === 0) return [];
   return stop('trust-changed', mismatchedHosts, {
@@ -205,10 +213,11 @@ export const checkMembership: Check = ({ input, profileArg, hosts }) => {
     ...hosts.flatMap(({ name, hasStarted }) => (hasStarted ? name : [])),
     ...skipped.flatMap((each) => each.hosts),
   ];
-  const isStarted = (host: string) => !observed && started.includes(host);
+  const isAssumedMember = (host: string) => !observed && started.includes(host);
   const missing = difference.missing.flatMap(({ host }) =>
-    allowed.joining?.includes(host) || isStarted(host) ? [] : host,
+    allowed.joining?.includes(host) || isAssumedMember(host) ? [] : host,
   );
+  // The operation expects members that are down or skipped (`off`), or still joining or leaving (`outsiders`).
   const surplusMembers = compareMemberList(observed?.members ?? [], expected).surplus.filter(
     ({ name }) => !allowed.off?.includes(name) && !allowed.outsiders?.includes(name),
   );

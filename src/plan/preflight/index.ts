@@ -63,13 +63,13 @@ import { checkUpgrades } from './upgrades.ts';
  * Skips a check for the embedded cluster of `try`. Its members are processes of the current user: they change nothing
  * on this computer, and may run beside any other etcd.
  */
-const onHosts =
+const unlessEmbedded =
   (check: Check): Check =>
   (cluster) =>
     cluster.input.embedded ? [] : check(cluster);
 /** For advice that is given before the cluster is created, and that no replay repeats. */
 const onlyForNewCluster = (check: Check): Check =>
-  onHosts((cluster) => (cluster.state === 'new' ? check(cluster) : []));
+  unlessEmbedded((cluster) => (cluster.state === 'new' ? check(cluster) : []));
 /** Each runtime checks the hosts that use it. */
 const byRuntime =
   (name: keyof Runtime['checks']): Check =>
@@ -81,9 +81,9 @@ const byRuntime =
 const CHECKS: readonly Check[] = [
   checkMovedHosts,
   checkConnections,
-  onHosts(checkPrivileges),
+  unlessEmbedded(checkPrivileges),
   checkReadAccess,
-  onHosts(checkInitSystem),
+  unlessEmbedded(checkInitSystem),
   byRuntime('layout'),
   checkAuthority,
   checkJoiningHost,
@@ -103,17 +103,17 @@ const CHECKS: readonly Check[] = [
   checkLogs,
   checkOtherClusters,
   checkRunningClusters,
-  onHosts(checkKubeadmEtcd),
+  unlessEmbedded(checkKubeadmEtcd),
   checkForeignEtcd,
   checkLeftoverData,
-  onHosts(checkInstallation),
-  onHosts(checkRestoreTools),
-  onHosts(checkPackageRelease),
+  unlessEmbedded(checkInstallation),
+  unlessEmbedded(checkRestoreTools),
+  unlessEmbedded(checkPackageRelease),
   checkFallbackRelease,
   checkArchives,
   checkUpgrades,
   checkRelease,
-  onHosts(checkReleaseTable),
+  unlessEmbedded(checkReleaseTable),
   byRuntime('installation'),
   checkVersions,
   checkPlainClients,
@@ -123,30 +123,30 @@ const CHECKS: readonly Check[] = [
   checkTiming,
   checkEqualTiming,
   checkMemoryCgroup,
-  onHosts(checkClocks),
-  onHosts(checkOwnAddress),
-  onHosts(checkDuplicates),
-  onHosts(checkNameResolution),
-  onHosts(checkNamesAfterBoot),
-  onHosts(checkMulticastNames),
-  onHosts(checkPeerSources),
+  unlessEmbedded(checkClocks),
+  unlessEmbedded(checkOwnAddress),
+  unlessEmbedded(checkDuplicates),
+  unlessEmbedded(checkNameResolution),
+  unlessEmbedded(checkNamesAfterBoot),
+  unlessEmbedded(checkMulticastNames),
+  unlessEmbedded(checkPeerSources),
   checkPorts,
   checkOpenMetrics,
   checkRoutes,
   checkFileSystems,
-  onHosts(checkWriteAccess),
-  onHosts(checkDiskSpace),
+  unlessEmbedded(checkWriteAccess),
+  unlessEmbedded(checkDiskSpace),
   onlyForNewCluster(checkSdCards),
   onlyForNewCluster(checkMachineSize),
   checkUserland,
   onlyForNewCluster(checkSelinux),
-  onHosts(checkConflictingFiles),
+  unlessEmbedded(checkConflictingFiles),
   checkCaConflict,
   onlyForNewCluster(checkKubeadmLayout),
   checkMemberCount,
   checkRotation,
-  onHosts(checkBoot),
-  onHosts(checkJobs),
+  unlessEmbedded(checkBoot),
+  unlessEmbedded(checkJobs),
   checkSigning,
   checkSharedAuthority,
   checkAllowedNames,
@@ -158,14 +158,14 @@ const ORDER = { stop: 0, warn: 1, note: 2 };
 /** @param operationCheck the operation's check, whose findings come first */
 export function preflight(cluster: ClusterView, operationCheck: Check = () => []): PreflightFinding[] {
   const findings = flattenFindings([operationCheck, ...CHECKS].map((check) => check(cluster)));
-  // These cause all other findings, so they are reported alone.
+  // Each of these findings would cause all the others, so it is reported alone.
   const rootCause = findings.find(({ id }) =>
     ['restore-unfinished', 'uninstall-unfinished', 'runtime-changed'].includes(id),
   );
   if (rootCause) return [rootCause];
   const movedHosts = findings.find(({ recovery }) => recovery?.problem === 'moved');
   if (movedHosts) return [movedHosts];
-  // A changed CA source explains a changed trust between members, so only the former is reported.
+  // A changed CA source also causes the finding "trust-changed", which is therefore left out.
   const hasNewCaSource = findings.some(({ id }) => id === 'ca-source-changed');
   const relevantFindings = keepUnfinished(findings)
     .filter((each) => !(hasNewCaSource && each.id === 'trust-changed') && !isCoveredByKubeadm(each, findings))

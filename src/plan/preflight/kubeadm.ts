@@ -19,12 +19,12 @@ import type { Check } from './check.ts';
 export const checkCaConflict: Check = ({ input: { profile }, hosts }) => {
   const { existing, source } = profile.ca;
   const view = hosts.find(({ name }) => name === existing?.host);
-  const inTheWay =
+  const wouldOverwriteParentCa =
     source === 'existing' &&
     existing?.intermediate === true &&
     view !== undefined &&
     Object.values(view.layout.trust).includes(existing.certFile);
-  if (!inTheWay) return [];
+  if (!wouldOverwriteParentCa) return [];
   return stop('ca-in-the-way', [view.name], {
     what: t`${existing.certFile} on ${view.name} is the parent CA, but the members’ own CA needs that path.`,
     why: t`With ca.existing.intermediate: true, members trust a dedicated intermediate CA for etcd; its certificate would overwrite yours.`,
@@ -54,8 +54,8 @@ export const checkKubeadmLayout: Check = ({ input: { profile }, hosts }) => {
           ]
         : []),
     ].join(' '),
-    // This is only advice, because a certificate that kubeadm renews lacks the name, and its member would be locked
-    // out.
+    // The wizard does not set the name by itself: a certificate that kubeadm renews would lack it, and its member would
+    // be locked out.
     remedy: peerPortAcceptsClients
       ? [
           t`To allow only members on the peer port, set this under ca in the profile, unless kubeadm renews their certificates:`,
@@ -70,6 +70,7 @@ export const checkKubeadmMinimum: Check = ({ input, hosts }) => {
   const { profile } = input;
   const usesKubeadm = profile.topology === 'stacked' || listConsumerKinds(profile).includes('kubeadm');
   if (isRenewal(input) || !usesKubeadm) return [];
+  // kubeadm's minimum etcd version in Kubernetes 1.31.0, and in the newest Kubernetes.
   const { first, latest } = KUBEADM_MINIMUM;
   const hostsWithOldEtcd = hosts.filter(
     ({ version, isControlPlane }) => !isControlPlane && version !== undefined && compareVersions(version, latest) < 0,
@@ -89,12 +90,13 @@ export const checkKubeadmMinimum: Check = ({ input, hosts }) => {
   });
 };
 
-/** An etcd with certificates from here runs by a manifest of kubeadm (or of `kubeadm init phase etcd local`). */
+/** An etcd with certificates in this folder was set up by kubeadm (or by `kubeadm init phase etcd local`). */
 const KUBEADM_PKI = '/etc/kubernetes/pki/etcd/';
 
-/** The flags of an etcd with kubeadm's certificates that is no member of ours. */
+/** The flags of an etcd that uses kubeadm's certificates and is not a member of this cluster. */
 function findKubeadmMember({ input }: ClusterView, view: HostView): Record<string, string> | undefined {
-  // The certificates alone do not show whether it is our member, because the profile may name the same CA.
+  // The certificates alone do not show whether it is our member, because the profile may name the same CA. So skip
+  // every host that is known already: adopted, a control plane node, configured or given a certificate by the wizard.
   if (
     view.former !== undefined ||
     view.isControlPlane ||
@@ -108,7 +110,7 @@ function findKubeadmMember({ input }: ClusterView, view: HostView): Record<strin
     .find((flags) => flags.ETCD_CERT_FILE?.startsWith(KUBEADM_PKI));
 }
 
-/** Findings that the one about kubeadm's etcd replaces. */
+/** The findings that the finding "kubeadm-etcd" makes redundant. */
 const COVERED_FINDINGS = [
   'foreign-etcd',
   'left-over-data',
@@ -141,12 +143,12 @@ export const checkKubeadmEtcd: Check = (cluster) => {
     cleanLine(flags.ETCD_ADVERTISE_CLIENT_URLS ?? '').split(',', 1),
   );
   const files = ['ca.crt', 'healthcheck-client.crt', 'healthcheck-client.key'];
-  const listsCertificates = hosts.some(({ layout }) => layout.naming === 'kubeadm');
+  const canListCertificates = hosts.some(({ layout }) => layout.naming === 'kubeadm');
   return stop('kubeadm-etcd', kubeadmMembers, {
     what: t`A kubeadm-style etcd is already running on ${formatList(kubeadmMembers)}: a static pod with certificates in ${KUBEADM_PKI.slice(0, -1)}.`,
     why: t`It holds the entire state of a Kubernetes cluster. Nothing is installed over it, and none of its files are touched.`,
     remedy: [
-      ...(listsCertificates ? [t`To list its certificates:`, `etcd-wizard certs list ${profileArg}`] : []),
+      ...(canListCertificates ? [t`To list its certificates:`, `etcd-wizard certs list ${profileArg}`] : []),
       t`To check its health, copy ${formatList(files)} from ${KUBEADM_PKI.slice(0, -1)} on ${kubeadmMembers[0]?.name} to this computer, then run:`,
       `etcd-wizard health --endpoints ${quote(endpoints.filter(Boolean).join(','))} --cacert ca.crt --cert healthcheck-client.crt --key healthcheck-client.key`,
       ...(input.profile.topology === 'stacked'

@@ -17,18 +17,19 @@ export function checkOwnCaEnd(cluster: ClusterView): PreflightFinding | undefine
   const { input, ca, anchors, hosts, profileArg } = cluster;
   const { profile, state, now } = input;
   if (!hasOwnAuthority(profile) || state.rotation !== undefined) return undefined;
-  const end = Math.min(...anchors.flatMap((anchor) => ca[anchor]?.notAfter ?? []));
-  const daysLeft = countDaysLeft(end, now);
+  const caExpiry = Math.min(...anchors.flatMap((anchor) => ca[anchor]?.notAfter ?? []));
+  const daysLeft = countDaysLeft(caExpiry, now);
   const { validityDays } = profile.certificates;
-  // An expired CA stops the run.
+  // An expired CA has a blocking finding of its own.
   if (daysLeft < 0 || daysLeft >= validityDays) return undefined;
   const leaves = [
     ...hosts.flatMap((view) => checkHostCertificates(cluster, view)),
     ...checkClientCertificates(cluster),
   ];
+  // Warn only if this run issues a certificate.
   if (!leaves.some(isDue)) return undefined;
   return warn('ca-ends-early', [], {
-    what: t`The CA expires on ${formatDay(end)}, so new certificates last ${formatCount(daysLeft, 'day')} instead of ${validityDays}.`,
+    what: t`The CA expires on ${formatDay(caExpiry)}, so new certificates last ${formatCount(daysLeft, 'day')} instead of ${validityDays}.`,
     why: t`A certificate cannot outlive the CA that signed it, and a new CA must be trusted everywhere before that date.`,
     remedy: [t`Replace the CA:`, `etcd-wizard certs rotate-ca ${profileArg}`],
   });

@@ -25,22 +25,25 @@ export const READ_ONLY = 'read-only';
 export const DISK_FULL = 'disk-full';
 export const DISK_SPACE = 'disk-space';
 
-/** A new member preallocates two log segments of 64 MB; the database may grow to 2 GiB by default. */
+/** A new member preallocates two log segments of 64 MB, so it is not started with less free space than this. */
 const DISK_STOP = 512 * 2 ** 20;
+/** The database may grow to 2 GiB by default. */
 const DISK_WARN = 3 * 2 ** 30;
 /** Configuration, certificates and their backups are far smaller than this. */
 const SYSTEM_DISK_STOP = 8 * 2 ** 20;
 
+/** True if nothing sets the host's clock: no time service, and nothing at boot. */
 const isClockUnattended = ({ facts: { clock } }: HostView): boolean =>
   clock.service === undefined && !clock.isSetAtBoot;
 
 export const checkClocks: Check = ({ hosts, state }) => {
   const referenceClock = findTrueClock(hosts.map(({ facts }) => facts.clock));
+  // `getClockError` gives 0 for a clock that is within the tolerance.
   const controllerOffsetMs = getClockError(CONTROLLER_CLOCK, referenceClock, SKEW_STOP_MS);
   // Only a note: a container needs no time service, since its machine keeps the clock.
   const unattended = state === 'new' ? hosts.filter(isClockUnattended) : [];
   return [
-    controllerOffsetMs !== 0 && stopAtOwnClock(hosts, controllerOffsetMs),
+    controllerOffsetMs !== 0 && stopForControllerClock(hosts, controllerOffsetMs),
     hosts.map((view) => checkSkew(view, referenceClock)),
     unattended.length > 0 &&
       note('clock-unattended', unattended, {
@@ -54,7 +57,8 @@ export const checkClocks: Check = ({ hosts, state }) => {
   ];
 };
 
-function stopAtOwnClock(hosts: readonly HostView[], offsetMs: number): Findings {
+/** The controller is the computer that runs etcd-wizard. */
+function stopForControllerClock(hosts: readonly HostView[], offsetMs: number): Findings {
   const synchronizedHosts = hosts.filter(({ facts }) => facts.clock.synchronised === true);
   const reason =
     synchronizedHosts.length > 0
@@ -144,14 +148,14 @@ export const checkFileSystems: Check = ({ input, hosts }) =>
 /** Finds file systems that are read-only: by design, or because the kernel remounted a failing disk or SD card. */
 export const checkWriteAccess: Check = ({ hosts }) =>
   hosts.flatMap(({ name, facts, layout, hasStarted, needsPackage }) => {
-    const data = listDataFolders(layout);
-    const needed = [posix.dirname(layout.confFile), ...data, ...(needsPackage ? [PACKAGE_FOLDER] : [])];
-    const paths = needed.filter((path) => facts.mounts.some((mount) => mount.path === path && mount.readOnly));
-    if (paths.length === 0) return [];
+    const dataFolders = listDataFolders(layout);
+    const needed = [posix.dirname(layout.confFile), ...dataFolders, ...(needsPackage ? [PACKAGE_FOLDER] : [])];
+    const readOnlyPaths = needed.filter((path) => facts.mounts.some((mount) => mount.path === path && mount.readOnly));
+    if (readOnlyPaths.length === 0) return [];
     // A running member without changes only needs to write its data.
-    const report = hasStarted && !data.some((path) => paths.includes(path)) ? warn : stop;
+    const report = hasStarted && !dataFolders.some((path) => readOnlyPaths.includes(path)) ? warn : stop;
     return report(READ_ONLY, [name], {
-      what: t`Cannot write to ${formatList(paths)} on ${name}: ${pluralize(paths.length, t`its file system is`, t`their file systems are`)} read-only.`,
+      what: t`Cannot write to ${formatList(readOnlyPaths)} on ${name}: ${pluralize(readOnlyPaths.length, t`its file system is`, t`their file systems are`)} read-only.`,
       why: t`This may be intentional. Otherwise, the kernel remounted a failing disk or SD card read-only and logged the reason.`,
       remedy: [
         t`Check the host’s log, then make the file system writable or choose another host:`,
@@ -160,17 +164,19 @@ export const checkWriteAccess: Check = ({ hosts }) =>
     });
   });
 
-/** Findings of hosts that get files although nothing can be written there. A member without file changes keeps working. */
+/** The "read-only" findings of hosts to which the plan writes files. A member without file changes keeps working. */
 export const listUnwritable = (findings: readonly PreflightFinding[], actions: readonly Action[]): PreflightFinding[] =>
   findings.filter(
     ({ id, hosts }) => id === READ_ONLY && actions.some(({ kind, host }) => kind === 'files' && hosts.includes(host)),
   );
 
-/** What filled a file system can be anywhere on it. */
+/** The root of the file system that holds `path`. The files that fill it can be anywhere below that root. */
 const findMountPoint = ({ mounts }: HostView['facts'], path: string): string =>
   mounts.find((mount) => mount.path === path)?.point ?? path;
 
-/** @param path in the full file system; below /usr and / cleaning the package manager's cache is quickest */
+/**
+ * @param path a path on the full file system. For / and /usr, cleaning apt's cache is the quickest way to free space
+ */
 export const adviseOnFreeSpace = (facts: HostView['facts'], path: string): string[] => [
   t`Free up space on the host:`,
   ...toRootCommands(facts, [

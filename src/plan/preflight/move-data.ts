@@ -16,7 +16,7 @@ export function adviseDataMove(view: HostView, profileArg: string): string[] {
   const { host, layout, runtime, facts, current } = view;
   const { dataDir: to, confFile, waitingFile } = layout;
   const from = current?.ETCD_DATA_DIR ?? to;
-  // The old path comes from the host, and both become part of a script for sed.
+  // Nothing to advise for unusual paths: the old one comes from the host, and both become part of a script for sed.
   if (from === to || ![from, to].every(isPlainPath)) return [];
   const replay = `etcd-wizard replay ${profileArg}`;
   const target = facts.dataDirs[to];
@@ -28,9 +28,9 @@ export function adviseDataMove(view: HostView, profileArg: string): string[] {
     `mkdir -p ${to}`,
     // Fails if the line is run again, before it could overwrite newer data.
     `mkdir ${to}/member`,
-    // A stopped pod has no manifest to take away.
+    // Without a configuration file there is nothing to stop: a stopped pod's manifest is parked at `waitingFile`.
     ...(configuration === undefined ? [] : runtime.listStopCommands(layout)),
-    // etcd locks its database until it has stopped, which a pod does only later.
+    // flock waits for etcd to release its database, since a pod stops only some time after the stop command.
     `flock ${from}/member/snap/db cp -a ${from}/member ${to}`,
     'sync',
     `sed -i /${setting}/s,${from},${to}, ${waitingFile ?? confFile}`,
@@ -46,8 +46,8 @@ export function adviseDataMove(view: HostView, profileArg: string): string[] {
 }
 
 /**
- * Withholds those commands while anything else blocks the plan. The move stops etcd, which would stay down if the
- * replay after it were refused.
+ * Withholds the commands of `adviseDataMove` while anything else blocks the plan. The move stops etcd, which would stay
+ * down if the replay after it were refused.
  */
 export function withoutBlockedMove(findings: PreflightFinding[]): PreflightFinding[] {
   const isMove = ({ id }: PreflightFinding) => id === 'data-dir-changed';

@@ -7,7 +7,7 @@ import { stop } from '../finding.ts';
 import type { ClusterView } from '../view.ts';
 import type { Check } from './check.ts';
 
-/** Hosts on which neither SSH nor the member responds. */
+/** Hosts on which neither SSH nor the member responds. `what` is set only for more specific failures than silence. */
 export const listSilentHosts = ({ input: { unreachable, observed } }: ClusterView): string[] =>
   unreachable.flatMap(({ host, what }) => (what === undefined && !observed?.serving.includes(host) ? host : []));
 
@@ -26,8 +26,8 @@ function findOccupant({ input, hosts }: ClusterView, host: string): string | und
  * the command repeats them.
  */
 export function formatCorrectedMove({ input, profileArg }: ClusterView, addresses: Record<string, string>): string {
-  const givenHosts = isMove(input) ? input.profile.hosts : [];
-  const givenAddresses = Object.fromEntries(givenHosts.map(({ name, address }) => [name, address]));
+  const hostsOfThisMove = isMove(input) ? input.profile.hosts : [];
+  const givenAddresses = Object.fromEntries(hostsOfThisMove.map(({ name, address }) => [name, address]));
   return formatMoveCommand(profileArg, { ...givenAddresses, ...addresses });
 }
 
@@ -44,6 +44,7 @@ export const checkMovedHosts: Check = (cluster) => {
     foundAddresses,
   );
   const others = cluster.serves ? 'quorum' : 'no-quorum';
+  // `answersAs` is set if the SSH host key at an address is that of another member.
   return stop(unreachable.some(({ answersAs }) => answersAs) ? 'unreachable' : 'name-changed', occupiedHosts, {
     what: occupiedHosts
       .map(({ name, address, occupant }) => t`The host at ${address} is ${occupant}, not ${name}.`)

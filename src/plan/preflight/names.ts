@@ -15,19 +15,22 @@ const listAddresses = ({ host, facts }: HostView): string[] =>
 
 /** Whether the addresses of a name include the member's, and none of another host. */
 export function leadsTo(target: HostView, addresses: readonly string[] = []): boolean {
-  const own = listAddresses(target);
-  const found = addresses.map(normalizeIp);
-  return found.includes(normalizeIp(target.host.address)) && found.every((each) => own.includes(each));
+  const ownAddresses = listAddresses(target);
+  const resolvedAddresses = addresses.map(normalizeIp);
+  return (
+    resolvedAddresses.includes(normalizeIp(target.host.address)) &&
+    resolvedAddresses.every((each) => ownAddresses.includes(each))
+  );
 }
 
-/** Whether a name leads from one host to a member now, but not after cloud-init has rewritten /etc/hosts. */
+/** Whether, on the first host, a name resolves to `target` now, but not after cloud-init has rewritten /etc/hosts. */
 export const isLostAtBoot = ({ facts }: HostView, target: HostView, name: string): boolean =>
   leadsTo(target, facts.resolves[name]) && !leadsTo(target, resolveAfterBoot(facts, name));
 
 const listTemplates = (views: readonly HostView[]): string[] =>
   unique(views.flatMap(({ facts }) => facts.cloudInit?.template.path ?? []));
 
-/** Follows any advice to edit /etc/hosts by hand on these hosts. */
+/** Lines to append to any advice to edit /etc/hosts by hand on these hosts. */
 export const adviseOnCloudInit = (views: readonly HostView[]): string[] =>
   listTemplates(views).map(
     (path) => t`cloud-init rewrites /etc/hosts at every boot, so make the same change in ${path}.`,
@@ -60,9 +63,13 @@ const formatOwnLine = ({ host, facts }: HostView, name: string): string =>
  * The addresses of a name that belong to no member. They do little harm, because etcd tries the next address if one
  * does not answer. Empty if the name lacks the member's address, or also leads to another member, which would answer.
  */
-function listUnusedAddresses(target: HostView, hosts: readonly HostView[], found: readonly string[]): string[] {
-  if (!found.includes(normalizeIp(target.host.address))) return [];
-  const extra = found.filter((address) => !listAddresses(target).includes(address));
+function listUnusedAddresses(
+  target: HostView,
+  hosts: readonly HostView[],
+  resolvedAddresses: readonly string[],
+): string[] {
+  if (!resolvedAddresses.includes(normalizeIp(target.host.address))) return [];
+  const extra = resolvedAddresses.filter((address) => !listAddresses(target).includes(address));
   const isOfMember = (address: string) => hosts.some((view) => listAddresses(view).includes(address));
   return extra.some(isOfMember) ? [] : extra;
 }
@@ -74,6 +81,7 @@ export const checkNameResolution: Check = ({ input: { profile }, hosts, profileA
       const { address } = target.host;
       const wanted = normalizeIp(address);
       const record = `${address} ${name}`;
+      // With DNS addressing, a member's URLs use its first name.
       const isAdvertised = profile.addressing === 'dns' && index === 0;
       const report = isAdvertised ? stop : warn;
       const hostsWithoutRecord = hosts.filter(({ facts }) => !facts.resolves[name]?.length);
@@ -133,8 +141,8 @@ export const checkNameResolution: Check = ({ input: { profile }, hosts, profileA
 
 /**
  * Finds names that stop resolving after a reboot. That blocks a new member. Between existing members it only warns:
- * they depend on those names already, and a stop would block renewals and the replacement of a dead host, which
- * `handoff dns` could not reach.
+ * they depend on those names already, and a stop would block renewals and the replacement of a dead host. The usual
+ * fix, `handoff dns`, would fail too while a host is dead.
  */
 export const checkNamesAfterBoot: Check = ({ input: { profile }, hosts, profileArg }) => {
   const lostNames = hosts.flatMap((target) =>
@@ -164,11 +172,11 @@ export const checkNamesAfterBoot: Check = ({ input: { profile }, hosts, profileA
 export const checkMulticastNames: Check = ({ input: { profile }, hosts, profileArg }) => {
   const needsMulticast = (name = '') =>
     isMulticastName(name) && !hosts.every(({ facts }) => isInHostsFile(facts, name));
-  const local = hosts.filter(({ host }) => needsMulticast(host.dnsNames[0]));
-  if (profile.addressing !== 'dns' || local.length === 0) return [];
-  return warn('mdns-name', local, {
+  const mdnsHosts = hosts.filter(({ host }) => needsMulticast(host.dnsNames[0]));
+  if (profile.addressing !== 'dns' || mdnsHosts.length === 0) return [];
+  return warn('mdns-name', mdnsHosts, {
     what: t`${formatList(
-      local.map(({ host }) => host.dnsNames[0] ?? ''),
+      mdnsHosts.map(({ host }) => host.dnsNames[0] ?? ''),
       t`is a name`,
       t`are names`,
     )} in the .local domain.`,

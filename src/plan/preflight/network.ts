@@ -17,12 +17,12 @@ export const checkOwnAddress: Check = ({ hosts }) =>
   hosts.flatMap(({ name, host, facts }) => {
     const entry = facts.addresses.find(({ address }) => normalizeIp(address) === normalizeIp(host.address));
     if (entry === undefined && !isLoopback(host.address)) {
-      const others = facts.addresses
+      const actualAddresses = facts.addresses
         .filter(({ address }) => !isLoopback(address) && !address.startsWith('fe80:'))
         .map(({ address, interface: where }) => `${address} (${where})`);
       return stop('address-missing', [name], {
         what: t`${name} does not have the address ${host.address}.`,
-        why: t`etcd listens on this address and would fail to start. The host has ${others.length > 0 ? formatList(others) : t`no address`}. etcd cannot listen on an address that a router translates (NAT).`,
+        why: t`etcd listens on this address and would fail to start. The host has ${actualAddresses.length > 0 ? formatList(actualAddresses) : t`no address`}. etcd cannot listen on an address that a router translates (NAT).`,
         remedy: [t`Assign that address to the host, or use one of the host’s addresses in the profile.`],
       });
     }
@@ -52,7 +52,7 @@ export const checkDuplicates: Check = ({ hosts }) =>
       (each) => facts.machineId !== undefined && each.facts.machineId === facts.machineId,
     );
     if (sameMachineId === undefined) return [];
-    // Copies of one SD card share their host name, too, but not their addresses.
+    // Copies of one SD card share the machine ID and the host name, but not their addresses.
     if (sameMachineId.facts.hostname === facts.hostname && formatAddresses(sameMachineId) === formatAddresses(view))
       return stop('same-machine', [sameMachineId, view], {
         what: t`${sameMachineId.name} and ${name} are the same machine (${facts.hostname}).`,
@@ -78,20 +78,23 @@ export const checkPorts: Check = ({ input, hosts }) =>
       pid === undefined
         ? process === 'etcd' && etcdProcesses.length > 0
         : etcdProcesses.some((each) => each.pid === pid);
-    const overlaps = (address: string, also: readonly string[]) =>
+    // Whether a listener's address is a wildcard, or one that etcd needs.
+    const overlaps = (address: string, extraAddresses: readonly string[]) =>
       ['*', '0.0.0.0', '::', ''].includes(address) ||
-      [host.address, ...also].map(normalizeIp).includes(normalizeIp(address));
+      [host.address, ...extraAddresses].map(normalizeIp).includes(normalizeIp(address));
     const metricsPort = getMetricsPort(view, input.profile.etcd.metricsUrl);
     const loopback = isIP(host.address) === 6 ? '::1' : '127.0.0.1';
-    // `also` has the addresses on which etcd listens beside the host's own.
+    // `extraAddresses` are those on which etcd listens beside the host's own.
     const neededPorts = [
-      { port: member.clientPort, field: 'clientPort', also: input.embedded ? [] : [loopback] },
-      { port: member.peerPort, field: 'peerPort', also: [] },
-      ...(metricsPort === undefined ? [] : [{ port: metricsPort, field: 'metricsUrl', also: ['127.0.0.1', loopback] }]),
+      { port: member.clientPort, field: 'clientPort', extraAddresses: input.embedded ? [] : [loopback] },
+      { port: member.peerPort, field: 'peerPort', extraAddresses: [] },
+      ...(metricsPort === undefined
+        ? []
+        : [{ port: metricsPort, field: 'metricsUrl', extraAddresses: ['127.0.0.1', loopback] }]),
     ];
-    return neededPorts.flatMap(({ port, field, also }) => {
+    return neededPorts.flatMap(({ port, field, extraAddresses }) => {
       const conflict = facts.listeners.find(
-        (each) => each.port === port && overlaps(each.address, also) && !isEtcdListener(each),
+        (each) => each.port === port && overlaps(each.address, extraAddresses) && !isEtcdListener(each),
       );
       if (conflict === undefined) return [];
       const { process = t`another program`, pid } = conflict;
@@ -119,19 +122,19 @@ function getMetricsPort({ host }: HostView, fallback: string): number | undefine
   return URL.canParse(url) ? getPort(new URL(url)) : undefined;
 }
 
-/** Reported only by the plan that opens the port. */
+/** Notes metrics that anyone can read over http. Only the plan that makes them reachable reports this. */
 export const checkOpenMetrics: Check = ({ input: { profile }, hosts }) => {
-  const opened = listOpenMetrics(profile).filter(
+  const newlyExposed = listOpenMetrics(profile).filter(
     ({ name, scheme }) =>
       scheme === 'http' &&
       hosts.some(
         (each) => each.name === name && !isOpenMetricsUrl((each.current?.ETCD_LISTEN_METRICS_URLS ?? '').split(',')[0]),
       ),
   );
-  const [first] = opened;
+  const [first] = newlyExposed;
   return (
     first !== undefined &&
-    note('metrics-open', opened, {
+    note('metrics-open', newlyExposed, {
       what: t`Anyone who can reach the members can read their metrics, for example at http://${first.target}/metrics.`,
       why: t`This way Prometheus needs no certificate, which would also give it access to the data. Metrics include member names and addresses, sizes and counts, but no keys or values.`,
     })
@@ -142,15 +145,16 @@ export const checkMemberCount: Check = ({ input: { profile, allowed, observed },
   const count = profile.hosts.length;
   const tolerance = Math.floor((count - 1) / 2);
   const changesMembers = allowed.joining !== undefined || allowed.leaving !== undefined;
-  const setsCount = state === 'new' || changesMembers || (observed?.members.length || count) !== count;
+  // True if this run decides the number of members, which is when advice on it helps.
+  const decidesCount = state === 'new' || changesMembers || (observed?.members.length || count) !== count;
   if (count === 1) {
     const finding = note('one-member', [], {
       what: t`One member: there is no failover if it goes down.`,
       why: t`Three members tolerate one failure.`,
     });
-    return setsCount ? finding : { ...finding, isAccepted: true };
+    return decidesCount ? finding : { ...finding, isAccepted: true };
   }
-  if (count % 2 === 0 && setsCount)
+  if (count % 2 === 0 && decidesCount)
     return note('even-members', [], {
       what: t`${count} members are no safer than ${count - 1} (${formatTolerance(tolerance)}).`,
       why: t`Quorum for ${count} members is ${getQuorum(count)}; the ${count === 2 ? t`second` : t`last`} member adds load and a point of failure, but no fault tolerance. An odd number is better.`,

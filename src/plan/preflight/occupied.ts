@@ -1,4 +1,7 @@
-/** Checks for conflicts on a host: another etcd, another cluster's files, data without configuration. */
+/**
+ * Checks for conflicts on a host: another etcd, another cluster's files, data without configuration. A "foreign" etcd
+ * is a process that is not this cluster's member. With --take-over HOST the user allows replacing what is there.
+ */
 
 import { posix } from 'node:path';
 import type { EtcdProcess } from '../../base/facts.ts';
@@ -31,7 +34,7 @@ const findOtherCluster = ({ input: { profile } }: ClusterView, view: HostView, p
 const needsConsent = (process: EtcdProcess): boolean =>
   getServiceName(process) !== undefined && !isPackageDefault(process);
 
-/** Hosts that need --take-over, including those that have it already. */
+/** Hosts that need --take-over, including those for which the user has already passed it. */
 const listTakeOverHosts = (hosts: readonly HostView[]) =>
   hosts.filter((view) => view.takeOver || view.foreign.some(needsConsent)).map(({ name }) => name);
 
@@ -54,7 +57,7 @@ export const checkForeignEtcd: Check = (cluster) => {
           what: t`The package’s default etcd is running on ${name} and holds no data.`,
           why: t`Debian starts it when etcd-server is installed. It will be stopped to make way for the member; its data is kept.`,
         });
-      // The plan says what happens to the member that is replaced.
+      // `returns`: the host's old member is being replaced, and the plan's own steps say that it is stopped.
       if (view.returns && canStop(view, process)) return [];
       if (service === undefined)
         return stop('foreign-etcd', [name], {
@@ -131,11 +134,13 @@ export const checkOtherClusters: Check = (cluster) =>
 export const checkLeftoverData: Check = (cluster) =>
   cluster.hosts.flatMap((view) => {
     const { name, layout, facts, foreign } = view;
-    const started = facts.dataDirs[layout.dataDir]?.hasWal === true;
+    const hasEtcdData = facts.dataDirs[layout.dataDir]?.hasWal === true;
+    // Data that a running foreign etcd uses is reported with that process.
     if (!hasLeftoverData(view) || foreign.some(({ dataDir }) => dataDir !== undefined && isConflicting(view, dataDir)))
       return [];
-    const what = t`${layout.dataDir} on ${name} contains ${started ? t`etcd data` : t`files`}, but the host has no configuration for this cluster.`;
-    // An interrupted restore has put its data there already; it is made again.
+    const what = t`${layout.dataDir} on ${name} contains ${hasEtcdData ? t`etcd data` : t`files`}, but the host has no configuration for this cluster.`;
+    // A joining host needs no finding if the user has allowed the take-over, or if the data is from an interrupted
+    // restore, which this run repeats.
     if (view.newcomer && (view.takeOver || cluster.input.state.restore?.exchanges)) return [];
     if (view.takeOver)
       return warn('left-over-data', [name], {
@@ -145,7 +150,7 @@ export const checkLeftoverData: Check = (cluster) =>
       });
     return stop('left-over-data', [name], {
       what,
-      why: started
+      why: hasEtcdData
         ? t`A member started in this directory would come up with the old data and the old cluster’s identity.`
         : t`The wizard does not recognize these files.`,
       remedy: [t`Choose another etcd.dataDir, or confirm moving the directory aside:`, formatTakeOver(cluster, [name])],
@@ -160,7 +165,7 @@ const isUserCa = (cluster: ClusterView, view: HostView, path: string) =>
       (hasTrustedCa(cluster, view, anchor) ?? !hasOwnAuthority(cluster.input.profile)),
   );
 
-/** Foreign files at our paths, which are backed up and replaced. */
+/** Reports files that the wizard did not write but that are at its paths. They are backed up and replaced. */
 export const checkConflictingFiles: Check = (cluster) => {
   const { input, hosts } = cluster;
   return hosts.flatMap((view) => {
@@ -174,6 +179,7 @@ export const checkConflictingFiles: Check = (cluster) => {
       layout.trust.peer,
       ...Object.values(layout.certificates).flatMap(({ cert, key }) => [cert, key]),
     ];
+    // A link to /dev/null only masks a systemd unit.
     const existingPaths = [...new Set(ourPaths)].filter(
       (path) =>
         facts.files[path] !== undefined && facts.files[path]?.target !== '/dev/null' && !isUserCa(cluster, view, path),

@@ -10,15 +10,15 @@ import { formatUpgradeCommand, toUpgradeTarget } from '../upgrade-command.ts';
 import type { ClusterView, HostView } from '../view.ts';
 import type { Check } from './check.ts';
 
-/** A new cluster also runs an etcd that is already installed, so its faults count, too. */
-const hasInstalled = ({ needsPackage, archive, runtime }: HostView): boolean =>
+/** Whether the host uses an etcd that is already installed. The bugs of that version count for a new cluster, too. */
+const usesInstalledEtcd = ({ needsPackage, archive, runtime }: HostView): boolean =>
   !needsPackage && archive === undefined && !runtime.runsImage;
 
 export const checkPackageRelease: Check = (cluster) => {
   const { input, hosts, state } = cluster;
   if (isRenewal(input)) return [];
   const affected = hosts.filter(
-    (view) => view.version !== undefined && (view.needsPackage || (state === 'new' && hasInstalled(view))),
+    (view) => view.version !== undefined && (view.needsPackage || (state === 'new' && usesInstalledEtcd(view))),
   );
   return [...groupBy(affected, ({ version = '' }) => version)].map(([version, members]) => {
     const rating = rateForNewCluster(version, input.profile.hosts.length);
@@ -34,7 +34,10 @@ export const checkPackageRelease: Check = (cluster) => {
   });
 };
 
-/** The app goes from its questions straight to the plan, so the user accepts the previous release here. */
+/**
+ * Warns that the hosts get an older release than the recommended one. The app asks no separate question about this, so
+ * the user accepts it with the plan.
+ */
 export const checkFallbackRelease: Check = ({ input: { fallbackRelease } }) =>
   fallbackRelease !== undefined &&
   warn('previous-release', [], {
@@ -46,6 +49,7 @@ export const checkFallbackRelease: Check = ({ input: { fallbackRelease } }) =>
 /** Says what is wrong with the version, why the hosts get no newer one, and how to get one. */
 function warnOfRelease(cluster: ClusterView, members: readonly HostView[], rating: ReleaseRating) {
   const { input, hosts, state } = cluster;
+  // `ended` is set if the version is end-of-life; `better` is the version to upgrade to.
   const { version, ended, faults, better } = rating;
   const label = members.length < hosts.length ? `${version} (${members.map(({ name }) => name).join(', ')})` : version;
   const problem = ended === undefined ? t`etcd ${label} has known bugs.` : t`etcd ${label} is end-of-life.`;

@@ -21,7 +21,7 @@ import { type ClusterView, inspectFile } from '../view.ts';
 import type { Check } from './check.ts';
 import { adviseOnCloudInit } from './names.ts';
 
-/** Before etcd 3.6 it has the prefix "experimental-". */
+/** The flag that turns off etcd's check of source addresses. Before etcd 3.6 it has the prefix "experimental-". */
 const SKIP_CHECK = 'peer-skip-client-san-verification';
 
 /** Connections between members that would be rejected with the certificates that the profile asks for. */
@@ -33,6 +33,7 @@ export function listRefusedSources({ input, hosts }: ClusterView): UnexpectedSou
   if (input.embedded || Object.entries(profile.etcd.extraArgs).some(disablesCheck)) return [];
   return findUnexpectedSources(profile, facts).filter(({ from, to, address }) => {
     const view = hosts.find(({ name }) => name === from);
+    // An old address that the host holds only for the duration of a move.
     if (view && isBorrowed(view, address)) return false;
     const receiverFacts = facts.find(({ host }) => host === to);
     const pair = view?.layout.certificates.peer;
@@ -69,7 +70,9 @@ function adviseMove({ profileArg, hosts }: ClusterView, refused: readonly Unexpe
   ];
 }
 
-/** etcd-wizard 1.2.0 recommended this feature gate for IPv6, too. */
+/**
+ * Reports the feature gate SetMemberLocalAddr with IPv6. Profiles may have it because etcd-wizard 1.2.0 recommended it.
+ */
 const checkLocalAddressGate: Check = ({ input: { profile }, hosts, state }) => {
   if (profile.addressing !== 'ip' || !hasLocalAddressGate(profile.etcd.extraArgs['feature-gates'])) return [];
   const affected = hosts.filter(({ host }) => isIP(host.address) === 6);
@@ -87,6 +90,7 @@ const checkRefusedSources: Check = (cluster) => {
   const { input, hosts } = cluster;
   const { profile } = input;
   const refused = listRefusedSources(cluster);
+  // One finding for each sender and source address.
   const pairs = new Map(refused.map((each) => [`${each.from} ${each.address}`, each]));
   return [...pairs.values()].map(({ from, address }) => {
     const rejectingMembers = refused

@@ -19,7 +19,7 @@ export const checkRelease: Check = ({ input, hosts }) => {
   if (isRenewal(input) || postponesOtherWork(input) || input.allowed.undoesUpgrade) return [];
   const switchingHosts = hosts.filter((view) => {
     const { needsSwitch, version } = view.archive ?? {};
-    // Where the upgrade itself is refused, another release is named already.
+    // An upgrade that is refused has its own finding, which already names another release.
     return needsSwitch && version && findUpgradeProblem(getPresentVersion(view) ?? version, version) === undefined;
   });
   return [...groupBy(switchingHosts, ({ archive }) => archive?.version ?? '')].map(([version, views]) => {
@@ -57,6 +57,9 @@ export const checkReleaseTable: Check = ({ input, hosts, state }) => {
   );
 };
 
-/** With this fault, "member update" lists a learner as a voting member, and etcd never gives it its vote. */
+/**
+ * Whether this version has the bug in which "member update" lists a learner as a voting member without giving it a
+ * vote. An unknown version is assumed to have it.
+ */
 export const cannotMoveLearner = (version: string | undefined): boolean =>
   version === undefined || findKnownFaults(version).some(({ id }) => id === 'learner-update');

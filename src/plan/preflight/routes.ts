@@ -10,19 +10,23 @@ import type { DialFact } from '../input.ts';
 import type { ClusterView } from '../view.ts';
 import type { Check } from './check.ts';
 
-/** "Refused" counts as reachable: the packet arrived, and nothing listens yet. */
+/**
+ * The outcomes of a dial (a test connection) that are failures. "Refused" is none: the packet arrived, and nothing
+ * listens yet.
+ */
 const FAILURES: Partial<Record<DialFact['outcome'], string>> = {
   timeout: t`no response at all`,
   unresolved: t`its name does not resolve`,
   unreachable: t`no route`,
 };
 
+/** The cause and the remedy if the host's own firewall may be blocking etcd's ports; otherwise undefined. */
 function describeFirewall({ input: { profile, facts } }: ClusterView, name: string) {
-  const own = facts.find(({ host }) => host === name);
-  const advice = own && adviseOnFirewall(profile, own);
+  const hostFacts = facts.find(({ host }) => host === name);
+  const advice = hostFacts && adviseOnFirewall(profile, hostFacts);
   return (
     advice && {
-      why: t`The host’s firewall (${own.firewall}) accepts only allowed connections.`,
+      why: t`The host’s firewall (${hostFacts.firewall}) accepts only allowed connections.`,
       remedy: [t`Open etcd’s ports to the other members and to clients:`, advice.command, ...advice.notes],
     }
   );
@@ -55,12 +59,14 @@ export const checkRoutes: Check = (cluster) => {
   const failedDials = dials.filter(({ outcome }) => outcome in FAILURES);
   const listBlocked = (name: string) => failedDials.filter(({ from, to }) => to === name && from !== 'controller');
   const uncheckedHosts = unique(dials.flatMap(({ from, outcome }) => (outcome === 'unchecked' ? from : [])));
+  // "controller" is the computer that runs etcd-wizard.
   const closedToController = unique(failedDials.flatMap(({ from, to }) => (from === 'controller' ? to : [])));
   const noRoute = closedToController.filter((name) => describeFirewall(cluster, name) === undefined);
   return [
     listMembers(profile).map((member) => {
       const { name } = member;
       if (listBlocked(name).length > 0) return reportBlocked(cluster, member, listBlocked(name));
+      // A member that answered only through an SSH tunnel cannot be reached directly either.
       const isClosed = closedToController.includes(name) || observed?.viaSsh?.includes(name);
       const firewall = isClosed && describeFirewall(cluster, name);
       const what = t`Clients on this computer cannot reach ${name}.`;

@@ -85,24 +85,25 @@ const PACKAGE_HINTS: Readonly<Record<string, string>> = {
 };
 
 function reportNoPackage({ name, facts }: HostView): PreflightFinding {
-  const { manager, none } = facts.package;
+  const { manager, none: isKnownToBeMissing } = facts.package;
   const { refresh } = getEtcdPackages(manager) ?? {};
   const system = facts.os.name || facts.os.id || 'Linux';
   const what = t`There is no etcd package for ${name}, which runs ${system}.`;
-  const archive = ARCHIVE_STEPS.insteadOfPackage;
+  const archiveAdvice = ARCHIVE_STEPS.insteadOfPackage;
+  // Only a supported package manager has a command that refreshes its lists.
   if (refresh === undefined) {
     return stop(NO_PACKAGE, [name], {
       what: t`etcd cannot be installed as a package on ${name}.`,
       why: t`Only apt, apk and dnf are supported for packages; ${name} runs ${system}.`,
-      remedy: [archive, t`Or install etcd on the host yourself; the next run detects it.`],
+      remedy: [archiveAdvice, t`Or install etcd on the host yourself; the next run detects it.`],
     });
   }
-  return none
+  return isKnownToBeMissing
     ? stop(NO_PACKAGE, [name], {
         what,
         why: t`It is not in the host’s ${manager} repositories. ${PACKAGE_HINTS[manager] ?? ''}`.trim(),
         remedy: [
-          archive,
+          archiveAdvice,
           t`Or, if the package list is outdated, refresh it on ${name}:`,
           ...toRootCommands(facts, [refresh]),
         ],
@@ -111,7 +112,7 @@ function reportNoPackage({ name, facts }: HostView): PreflightFinding {
         what: t`Cannot determine whether there is an etcd package for ${name}, which runs ${system}.`,
         why: t`dnf on the host has not fetched its repository metadata yet. Fedora has the package; Red Hat Enterprise Linux and its derivatives do not ship one.`,
         remedy: [
-          archive,
+          archiveAdvice,
           t`Or, if you added a repository that has etcd, fetch the metadata on ${name}:`,
           ...toRootCommands(facts, [refresh]),
         ],

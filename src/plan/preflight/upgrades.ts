@@ -25,6 +25,7 @@ import type { Check } from './check.ts';
 
 export const DOWNGRADE = 'downgrade';
 
+/** Notes that an upgrade of packages finds nothing newer to install. */
 function noteNewest(hosts: readonly HostView[]): Findings {
   const [first] = hosts;
   const { refresh } = first ? (getEtcdPackages(first.facts.package.manager) ?? {}) : {};
@@ -36,7 +37,7 @@ function noteNewest(hosts: readonly HostView[]): Findings {
   });
 }
 
-/** Another version of etcd may continue a member’s data only upwards, one minor version at a time. */
+/** A member's data allows only upgrades, one minor version at a time. */
 export const checkUpgrades: Check = (cluster) => {
   const { input, hosts } = cluster;
   const { allowed } = input;
@@ -45,9 +46,11 @@ export const checkUpgrades: Check = (cluster) => {
   const runningVersions = hosts
     .flatMap((view) => (servingMembers.includes(view.name) ? (getPresentVersion(view) ?? []) : []))
     .concat(storageVersion);
-  // The leader raises the cluster's version only once it has heard that of every member (etcdserver, decideClusterVersion).
+  // A rollback is possible while a member is down: the leader raises the cluster's version only once it has heard that
+  // of every member (etcdserver, decideClusterVersion).
   const canRollBack = allowed.undoesUpgrade === true && servingMembers.length < hosts.length;
-  // Members that could not start with a snapshot's data start together with a newer etcd, which is no rolling upgrade.
+  // A restore that has already exchanged the data starts all members together, so the limits of a rolling upgrade do
+  // not apply.
   const isRestoring = isRestore(input) && input.state.restore?.exchanges === true && !cluster.serves;
   const changes = hosts.flatMap((view): VersionChange[] => {
     const change = findVersionChange(view);
@@ -113,6 +116,7 @@ function refuseDowngrade({ profileArg }: ClusterView, members: Members, change: 
   });
 }
 
+/** @param first the version that must be installed before the wanted one */
 function adviseStepFromPackage(cluster: ClusterView, first: string): string[] {
   const { profileArg, packageOnlyHosts } = toUpgradeTarget(cluster);
   if (packageOnlyHosts.length > 0)
@@ -152,7 +156,8 @@ function adviseOnSteps(cluster: ClusterView, { from, to, source, problem }: Vers
     return [...caution, ...adviseStepFromPackage(cluster, first)];
   }
   const steps = listIntermediateReleases(from, to);
-  // Each step rewrites the profile's version, so a repeated replay would stop short. A repeated upgrade names its target.
+  // Each intermediate upgrade rewrites the profile's version, so repeating a replay would not reach the target: list
+  // that as a step, too. An upgrade command names its target itself.
   if (!isUpgrade(cluster.input)) steps.push(to);
   return [
     t`Upgrade to etcd ${first} first (${isPatchRelease(first) ? t`or later` : t`its latest patch version`}), then run this profile again.`,
