@@ -10,8 +10,9 @@ import { type HostArchive, inspectHostArchive } from './archive.ts';
 import type { PlanInput } from './input.ts';
 
 export interface Program extends Pick<RuntimeHost, 'version' | 'binary' | 'image'> {
+  /** The distribution's package has to be installed, or reinstalled because it is damaged. */
   needsPackage: boolean;
-  /** The package manager has a later version of the installed package, which was asked for. */
+  /** This run upgrades packages, and the package manager offers another version than the installed one. */
   upgradesPackage: boolean;
   archive?: HostArchive;
   /**
@@ -50,7 +51,7 @@ export function selectProgram(input: PlanInput, { facts, runtime, goArch, presen
     ...choice,
     version,
     binary: embedded?.etcdPath ?? findBinaryPath(choice, facts),
-    // The last number of the tag counts Kubernetes' builds. The present image stays if its etcd version is right.
+    // Keep the present image if its etcd version is right: its tag also has a build number, which may differ from ours.
     image: profile.etcd.image ?? (imageVersion === version ? image : undefined),
   };
 }
@@ -62,6 +63,7 @@ const chooseSource = ({ etcd }: PlanInput['profile'], facts: HostFacts) =>
 /** The etcd that the host returns to, if this run rolls back an upgrade and the host already uses the release archive. */
 function findRollbackTarget({ allowed: { packages } }: PlanInput, facts: HostFacts): PreviousEtcd | undefined {
   const usesArchive = facts.etcd?.path === getProgramLink('etcd');
+  // In a rollback, `packages` maps each host to the etcd that it had before the upgrade.
   return usesArchive && typeof packages === 'object' ? packages[facts.host] : undefined;
 }
 
@@ -85,6 +87,9 @@ function findBinaryPath({ needsPackage, archive, returnsTo }: SourceChoice, fact
   return (returnsTo ?? facts.etcd)?.path ?? PACKAGE_BINARY;
 }
 
-/** Whether the binary of an installed package is gone, is not executable, or is no etcd. */
+/**
+ * Whether the binary of an installed package is gone, is not executable, or is no etcd. This is not judged if the
+ * profile names its own binary, or if the broken binary is not the package's.
+ */
 const isPackageDamaged = ({ etcd: { program } }: PlanInput['profile'], { etcd, etcdBroken }: HostFacts): boolean =>
   program === undefined && etcd === undefined && (etcdBroken === undefined || etcdBroken.path === PACKAGE_BINARY);

@@ -36,8 +36,9 @@ import { canNeedRequests, getPendingKeyPath } from './requests.ts';
 export const OLD_ADDRESSES_FILE = '/run/etcd-wizard.addresses';
 
 /**
- * The facts to gather, by member name. A host's init system is not known yet, so they cover every layout that it may have. Of a private
- * key they ask only for the checksum and the public key, which identifies a key whose checksum this computer does not know.
+ * The facts to gather, by member name. A host's init system is not known yet, so the questions cover every layout that
+ * the host may have. Private keys are never read: only their checksum and public key are. The public key identifies a
+ * key whose checksum this computer does not know.
  */
 export function listFactQuestions(
   profile: Profile,
@@ -64,6 +65,7 @@ function listQuestions(profile: Profile, layouts: readonly Layout[], jobs: reado
   const collect = (pick: (layout: Layout) => readonly (string | undefined)[]): string[] => [
     ...new Set(layouts.flatMap(pick).filter((path) => path !== undefined)),
   ];
+  // The embedded cluster of `try` runs as processes on this computer.
   const isRealHost = layouts.some(({ kind }) => kind !== 'embedded');
   const needsProgram = isRealHost && !layouts.some((layout) => getRuntime(layout).runsImage);
   const fromArchive = needsProgram && profile.etcd.install === 'archive';
@@ -91,7 +93,7 @@ function listQuestions(profile: Profile, layouts: readonly Layout[], jobs: reado
       ...(isRealHost ? listToolPaths(profile, jobs) : []),
       ...(fromArchive ? [CURRENT, ...PROGRAMS.map(getProgramLink)] : []),
       ...(isRealHost ? collect((layout) => [getVersionLink(layout)]) : []),
-      // The samples include the database, whose size is compared with the quota.
+      // The files whose owners are sampled include the database, whose size is compared with the quota.
       ...(needsProgram ? [GUARD_FILE, ...collect(listOwnerSamples)] : collect((layout) => [getDatabasePath(layout)])),
     ],
     ...(isRealHost && { replaced: collect((layout) => listReplacedFolders(layout, profile.name)) }),
@@ -113,8 +115,10 @@ function listQuestions(profile: Profile, layouts: readonly Layout[], jobs: reado
     // The routes show from which address the host dials each peer.
     ...(isRealHost && { routes: unique(profile.hosts.map(({ address }) => address)) }),
     services: collect((layout) => listBootServices(profile, layout, jobs)),
+    // How etcd would be started: by a service (`launch`), or by the kubelet, the "agent", from a manifest.
     ...(isRealHost && { launch: collect((layout) => (getRuntime(layout).hasAgent ? [] : [layout.serviceName])) }),
     manifests: collect((layout) => (getRuntime(layout).hasAgent ? [posix.dirname(layout.confFile)] : [])),
+    // Asks what the package manager would install.
     ...(needsProgram && (profile.etcd.install ?? 'package') === 'package' && { installs: true as const }),
   };
 }

@@ -1,6 +1,6 @@
 /**
- * Reports a loss if a plan starts a member with a quota that its database already exceeds, since etcd would then reject
- * all writes. Every plan that starts a member passes `checkQuota`, except a restore. Pure.
+ * Warns if a plan starts a member with a quota that its database already exceeds, since etcd would then reject all
+ * writes. `checkQuota` sees every plan that starts a member, except a restore. Pure.
  */
 
 import { formatBytes } from '../base/format.ts';
@@ -46,6 +46,7 @@ function findNewQuota(view: HostView, actions: readonly Action[]): number | unde
     return undefined;
   const hostActions = actions.filter(({ host }) => host === name);
   const texts = readHostTexts(view, hostActions);
+  // The command line and environment with which the host's files would start etcd.
   const [{ launch } = {}] = runtime.listLaunches(view, texts);
   if (launch === undefined) return undefined;
   const quota = getQuota({ [QUOTA_FLAG]: readNextSetting(QUOTA_FLAG, { launch, readText: texts.read }, version) });
@@ -54,8 +55,8 @@ function findNewQuota(view: HostView, actions: readonly Action[]): number | unde
 }
 
 /**
- * The size that the member reports. One that does not answer will catch up with the largest of the others. The file's
- * size is the last resort, because etcd allocates it 16 MiB ahead.
+ * The database size that the member reports. A member that does not answer will catch up with the largest of the
+ * others. The file's size is the last resort, because etcd allocates the file 16 MiB ahead.
  */
 function getDatabaseSize({ input: { observed } }: ClusterView, { name, facts, layout }: HostView): number {
   const sizes = observed?.databases ?? [];

@@ -34,6 +34,7 @@ export function planRaftSnapshot({ hosts, input, state }: ClusterView): Action[]
       log: walDir ?? posix.join(dataDir, 'member/wal'),
       snapshots: posix.join(dataDir, 'member/snap'),
     })),
+    // Round 0 runs before the members are changed, which begins in round 1.
     round: 0,
   });
 }

@@ -1,6 +1,7 @@
 /**
- * Plans a member's return to the settings in the members' record. `fallback.ts` uses this if the host's own files do
- * not have the settings that last worked, as after an interrupted run. Pure.
+ * Plans a member's return to the settings in the record: the file on each host with the profile that the last complete
+ * run applied. `fallback.ts` uses this if the host's own files do not have the settings that last worked, as after an
+ * interrupted run. Pure.
  */
 
 import type { Profile } from '../profile/schema.ts';
@@ -33,6 +34,7 @@ export function planRecordedSettings(
 ): ActionOf<'files'>[] {
   const { input } = cluster;
   const record = findRecord(input.facts);
+  // The record is used only if the hosts agree on it.
   if (!record?.isAgreed || record.profile.name !== input.profile.name) return [];
   const wantedFiles = renderMemberFiles(cluster, view).files;
   const texts = readHostTexts(view, earlier);

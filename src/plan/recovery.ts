@@ -40,6 +40,7 @@ export class BlockedPlan {
   constructor(readonly stops: readonly { id: string; recovery?: Recovery }[]) {}
 }
 
+/** The ids of findings that mean that a host could not be inspected. */
 const UNINSPECTED = ['unreachable', 'needs-sudo', 'unreadable'];
 
 /**
@@ -69,6 +70,7 @@ export function findRecovery(thrown: unknown): Recovery | undefined {
   );
 }
 
+/** @param without the hosts that the rebuilt cluster leaves out */
 export const formatRescueCommand = (reference: string, without: readonly string[], over?: string): string =>
   quoteAll([
     'etcd-wizard',

@@ -21,7 +21,8 @@ const SEVERITY: Record<PreflightFinding['severity'], string> = { stop: t`STOP`, 
 const SEVERITIES = ['stop', 'warn', 'note'] as const;
 
 /**
- * The actions, with hosts that do the same on one line, then warnings and notes. The losses come last, beside the confirmation.
+ * The actions, with hosts that do the same on one line, then warnings and notes. The "losses", warnings of harm that
+ * the user must accept, come last, beside the confirmation prompt.
  * @param diff adds the changes of every action, file by file, and the warnings that were accepted before
  */
 export function formatPlan(plan: Plan, { diff = false }: { diff?: boolean } = {}): string[] {
@@ -31,6 +32,7 @@ export function formatPlan(plan: Plan, { diff = false }: { diff?: boolean } = {}
     .flatMap(formatFinding)
     .map(cleanLine);
   const endWith = (conclusion: string) => [...findings, cleanLine(`${plan.cluster}: ${conclusion}`)];
+  // The changed settings of the profile; ▲ marks a harmful one.
   const changes = parts.changes.map((each) => cleanLine(`${each.loss ? '▲' : '·'} ${formatChange(each)}`));
   if (changes.length > 0) changes.push('');
   if (stopCount > 0)
@@ -65,14 +67,18 @@ function formatSteps(plan: Plan): string[] {
   const rows = toRows(groupSimilarActions(plan.actions));
   const isSetup = plan.state === 'new' && !plan.removal;
   const verification = { hosts: t`all hosts`, title: VERIFICATION, count: '', reasons: [] };
-  const width = Math.min(
+  // The width of the column of host names.
+  const hostsWidth = Math.min(
     24,
     Math.max(...[...rows, ...(isSetup ? [verification] : [])].map(({ hosts }) => hosts.length)),
   );
   const format = ({ hosts, title, count }: Row) =>
-    `  ${hosts.padEnd(width)}  ${title}${count === '' ? '' : `  (${count})`}`;
+    `  ${hosts.padEnd(hostsWidth)}  ${title}${count === '' ? '' : `  (${count})`}`;
   if (!isSetup)
-    return rows.flatMap((row) => [format(row), ...row.reasons.map((reason) => `  ${' '.repeat(width)}    ${reason}`)]);
+    return rows.flatMap((row) => [
+      format(row),
+      ...row.reasons.map((reason) => `  ${' '.repeat(hostsWidth)}    ${reason}`),
+    ]);
   return [
     ...groupByPhase(plan).flatMap(({ phase, groups }) => [
       capitalize(PHASE_NAMES[phase]),
@@ -92,7 +98,7 @@ function formatFinding({ severity, what, why, remedy }: PreflightFinding): strin
 }
 
 interface Row {
-  /** Member names, blank separated, or `controller`. */
+  /** Member names, separated by spaces, or the label for this computer. */
   hosts: string;
   title: string;
   /** "12 files"; empty if the action has none. */
@@ -114,8 +120,8 @@ function toRows(groups: readonly Action[][]): Row[] {
 }
 
 function listReasons(group: readonly Action[]): string[] {
-  const isShared = new Set(group.map(({ why }) => why)).size === 1;
-  const reasons = isShared ? [group[0]?.why ?? ''] : group.map(({ host, why }) => `${formatPlace(host)}: ${why}`);
+  const hasOneReason = new Set(group.map(({ why }) => why)).size === 1;
+  const reasons = hasOneReason ? [group[0]?.why ?? ''] : group.map(({ host, why }) => `${formatPlace(host)}: ${why}`);
   return [...reasons.filter((each) => each !== ''), ...listDetails(group)];
 }
 
@@ -200,7 +206,10 @@ function formatLeaf({ role, commonName, dnsNames, ipAddresses, keyAlgorithm, val
 const formatOwner = (owner?: string, group?: string): string =>
   owner === undefined ? '' : ` ${owner}:${group ?? owner}`;
 
-/** The output of `--json`: public text and names of keys, no secrets. Not escaped yet: the printing function does that. */
+/**
+ * The output of `--json`: public text and names of keys, no secrets, and no fields that only the screens need. Not
+ * escaped yet: the printing function does that.
+ */
 export const toPlanJson = ({ cluster, state, actions, findings, resolved, waiting, changes }: Plan) => ({
   cluster,
   state,

@@ -28,9 +28,10 @@ export function findRenewalFailure(
   now: number,
   files?: HostFacts['files'],
 ): string | undefined {
+  // Without its settings file, automatic renewal is not set up on the host.
   if (files && files[RENEWAL.settings] === undefined) return undefined;
-  const last = files && readLastResult(files[RENEWAL.result]?.content);
-  if (last?.state === 'failed') return last.text;
-  const due = Math.min(...certificates.map(getDueTime));
-  return now > due + GRACE_MS ? t`They have been due since ${formatDay(due)}.` : undefined;
+  const lastResult = files && readLastResult(files[RENEWAL.result]?.content);
+  if (lastResult?.state === 'failed') return lastResult.text;
+  const dueTime = Math.min(...certificates.map(getDueTime));
+  return now > dueTime + GRACE_MS ? t`They have been due since ${formatDay(dueTime)}.` : undefined;
 }

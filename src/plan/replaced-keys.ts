@@ -27,7 +27,10 @@ export const listReplacedFolders = (
 export const getVersionLink = ({ versionedFolder }: Layout): string | undefined =>
   versionedFolder && `${versionedFolder.path}/.current`;
 
-/** Keys replaced more than 30 days ago, before the last verification of the cluster, and before any unfinished change. */
+/**
+ * The keys that may be deleted: those that were replaced more than 30 days ago, and also before the cluster was last
+ * verified (`provedAt`) and before any unfinished change began.
+ */
 export function listExpiredKeys({ input: { state, now } }: ClusterView, { facts, layout }: HostView): string[] {
   const { rotation, restore, operations = [], provedAt = 0 } = state;
   const operationStarts = [rotation?.since, restore?.begunAt, ...operations.map(({ begunAt }) => begunAt)];

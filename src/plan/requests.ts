@@ -1,4 +1,7 @@
-/** Certificate signing requests for an external CA, and the paths of their pending keys. Pure. */
+/**
+ * Certificate signing requests for an external CA, and the paths of their pending keys: the private keys that wait for
+ * a signed certificate. Pure.
+ */
 
 import type { FileFact } from '../base/facts.ts';
 import { t } from '../base/language.ts';
@@ -31,12 +34,13 @@ export const getPendingFolder = ({ certificateRoot }: Pick<Layout, 'certificateR
 export const getPendingKeyPath = (layout: Pick<Layout, 'certificateRoot'>, leaf: Pick<LeafSpec, 'id'>): string =>
   joinPendingKeyPath(getPendingFolder(layout), leaf);
 
+/** A certificate's id, such as "pi1/server", ends with its role, which names the file. */
 export const joinPendingKeyPath = (folder: string, { id }: Pick<LeafSpec, 'id'>): string =>
   `${folder}/${id.slice(id.lastIndexOf('/') + 1)}-key.pem`;
 
 /**
  * Finds the open request for exactly this certificate.
- * @param pending the pending key file on its host; `here` for keys on this machine, which were checked with the records
+ * @param pending the pending key file on its host; `here` if the key is on this computer, where `record.lost` tells if it is gone
  * @returns undefined if there is none, if the wanted certificate has changed, or if its key is missing or another one
  */
 export function findOpenRequest(
@@ -44,16 +48,15 @@ export function findOpenRequest(
   leaf: LeafSpec,
   pending: FileFact | 'here' | undefined,
 ): RequestRecord | undefined {
-  // After a theft, no key from before it may be signed: the thief may have the key of any earlier request. Every
-  // `--stolen` passes here.
+  // A rotation with `--stolen` drops all earlier requests as it begins, because the thief may have their keys.
   if (state.beginsPhase && state.rotation?.stolen) return undefined;
   const record = state.requests?.[leaf.id];
   if (record === undefined || pending === undefined || serializeRequest(record.spec) !== serializeRequest(leaf))
     return undefined;
   if (pending === 'here') return record.lost ? undefined : record;
-  const isSame =
+  const isSameKey =
     pending.publicKey !== undefined ? pending.publicKey === record.publicKey : pending.sha256 === record.keySha256;
-  return isSame && pending.sha256 !== undefined ? record : undefined;
+  return isSameKey && pending.sha256 !== undefined ? record : undefined;
 }
 
 /** Everything that a request specifies, which excludes the validity. */
@@ -69,7 +72,10 @@ const serializeRequest = ({
 }: LeafSpec): string =>
   JSON.stringify([role, anchor, commonName, organization ?? '', anonymous, dnsNames, ipAddresses, keyAlgorithm]);
 
-/** A valid certificate with a newer open request is replaced when that one is signed, even if its key was lost. */
+/**
+ * The reason to replace a certificate (`found`) that is still valid: a request with another key is open for it. This
+ * holds even if that key was lost. Empty if there is no such request.
+ */
 export function findNewerRequest(input: PlanInput, leaf: LeafSpec, found: CertificateInfo): string[] {
   const record = canNeedRequests(input.profile) ? input.state.requests?.[leaf.id] : undefined;
   const isOpen =
@@ -85,7 +91,10 @@ export function isAcceptedImport(input: PlanInput, leaf: LeafSpec, found: Certif
   return issued?.imported === true && tryInspect(input, issued.certificatePem)?.fingerprint === found.fingerprint;
 }
 
-/** The returned certificate with its pending key on the host, else a pair that is issued in the run. */
+/**
+ * The contents of a certificate file and its key file: what the external CA returned, with the pending key on the host,
+ * else a pair that is issued in the run.
+ */
 export function getPair(
   { id: leaf }: LeafSpec,
   request: RequestRecord | undefined,

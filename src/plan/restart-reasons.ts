@@ -16,20 +16,22 @@ import type { HostView } from './view.ts';
 export function listRestartReasons(
   view: HostView,
   { files, variables }: MemberFiles,
-  texts: readonly FileChange[],
+  textChanges: readonly FileChange[],
   trustChanged: boolean,
 ): string[] {
+  // `current`: the settings in the host's files. `former`: the original setup of an adopted member.
   const { process, current, former, runtime } = view;
   if (former) return [t`it still uses its original setup`];
   const wantedSettings = pickRestartSettings(variables);
   const processSettings = process ? runtime.readProcessSettings(process, variables) : {};
   const showsSettings = Object.keys(processSettings).some((name) => name.startsWith('ETCD_'));
   const currentSettings = pickRestartSettings((showsSettings ? processSettings : current) ?? {});
+  // Settings that the user overrides on the host would stay the same after a restart.
   const overridden = findOverrides(view, variables);
   const changedNames = Object.keys({ ...wantedSettings, ...currentSettings }).filter(
     (name) => wantedSettings[name] !== currentSettings[name] && !overridden.has(name),
   );
-  const changedFiles = texts.filter(({ before, content }) => content.kind !== 'text' || before !== content.text);
+  const changedFiles = textChanges.filter(({ before, content }) => content.kind !== 'text' || before !== content.text);
   return [
     ...runtime.listRestartReasons(view, {
       changedSettings: changedNames.length > 0 ? t`${formatSome(changedNames)} changed` : undefined,

@@ -31,8 +31,8 @@ const PORTS = ['client', 'peer'] as const;
 export const identifyAuthority = ({ publicKey }: Pick<CertificateInfo, 'publicKey'>): string => sha256(publicKey);
 
 /**
- * All known revoked certificates. The CRLs on hosts count, too: this machine may have older records than another one that revoked since, or none after
- * `profile recover`, and adopted members may have a list of their own.
+ * All known revoked certificates. The CRLs on the hosts count, too: another computer may have revoked more since, this
+ * computer has no records after `profile recover`, and adopted members may have a list of their own.
  */
 export const listRevoked = memoizeRecent(1, (cluster: ClusterView): RevokedCertificate[] => {
   const recorded = cluster.input.state.resolved?.revoked ?? [];
@@ -84,9 +84,9 @@ function readList(file: FileFact | undefined): ReturnType<typeof parseCrl> {
 }
 
 export interface Revocations {
-  /** What the list on each member has; empty: there is none. */
+  /** The entries of every member's CRL. If empty, the members have no CRL. */
   revoked: RevokedCertificate[];
-  /** Ports at which one of them would be accepted. */
+  /** The ports on which one of these certificates would be accepted without the CRL. */
   ports: Anchor[];
 }
 
@@ -94,7 +94,7 @@ export interface Revocations {
 export const getRevocations = memoizeRecent(1, (cluster: ClusterView): Revocations => {
   const serialInUse = findSerialInUse(cluster);
   const revoked = listRevoked(cluster).filter(({ serial }) => serial !== serialInUse);
-  // A trusted CA may have signed a former one, and then accepts that one's certificates, too.
+  // A former CA may be an intermediate below a trusted one. Members then still accept that former CA's certificates.
   const intermediates = [...Object.values(cluster.cas).flat(), ...cluster.formerCas].filter(
     ({ issuer, subject }) => issuer !== subject,
   );
@@ -129,6 +129,7 @@ export function planRevocationList(cluster: ClusterView, { layout, facts }: Host
   if (revoked.length === 0) return [];
   const path = layout.revocations;
   const file = facts.files[path];
+  // Only a binary (DER) file has `base64`. A list in PEM is always rewritten.
   const serialsOnHost = file?.base64 === undefined ? undefined : readList(file)?.serials;
   const missing = revoked.filter(({ serial }) => !serialsOnHost?.includes(serial));
   const change = { path, content: { kind: 'revocations' as const, revoked }, ...layout.conf };
@@ -153,7 +154,8 @@ export function noteRevocation(cluster: ClusterView, actions: readonly Action[])
       : [],
   );
   const serialInUse = findSerialInUse(cluster);
-  const isKept = cluster.input.state.resolved?.revoked?.some(({ serial }) => serial === serialInUse) === true;
+  const isOwnCertificateRevoked =
+    cluster.input.state.resolved?.revoked?.some(({ serial }) => serial === serialInUse) === true;
   const clients = [...new Set(getRevocations(cluster).revoked.flatMap(({ client }) => client ?? []))];
   return [
     hosts.length > 0 &&
@@ -162,7 +164,7 @@ export function noteRevocation(cluster: ClusterView, actions: readonly Action[])
         why: t`Members are restarted one at a time, because only a restart closes open connections.`,
         isLoss: true,
       }),
-    isKept &&
+    isOwnCertificateRevoked &&
       warn('revocation-waits', [], {
         what: t`One revoked certificate is still accepted: the one this computer uses to reach the members.`,
         why: t`The external CA must sign a new one first. The old one is rejected once the new one is installed.`,

@@ -1,4 +1,7 @@
-/** The phases of a CA rotation in a plan: the action that begins one, and what clients need before and after it. Pure. */
+/**
+ * The phases of a CA rotation in a plan: the action that begins one, and what clients need before and after it. A
+ * rotation `atOnce` skips the phases and restarts all members together. Pure.
+ */
 
 import { formatList } from '../base/format.ts';
 import { t } from '../base/language.ts';
@@ -51,10 +54,10 @@ export const planPhase = ({ beginsPhase, rotation }: ControllerState): Action[] 
   });
 };
 
-const listNames = ({ profile }: ClusterClients): string[] =>
+const listClientNames = ({ profile }: ClusterClients): string[] =>
   profile.certificates.clients.map(({ commonName }) => commonName);
 
-const listExports = (clients: ClusterClients): string[] => listClientUpdates(clients, listNames(clients));
+const listExports = (clients: ClusterClients): string[] => listClientUpdates(clients, listClientNames(clients));
 
 /** What external clients need before the next phase, with the commands that export it. */
 const listClientNeeds = (clients: ClusterClients, phase: Phase): string[] =>
@@ -72,7 +75,7 @@ const UNFINISHED = t`This phase is not complete.`;
 const formatChange = ({ phase, since }: Pick<Rotation, 'phase' | 'since'>): string =>
   t`CA rotation is in progress: ${formatPhase(phase)}, since ${new Date(since).toISOString().slice(0, 10)}.`;
 
-/** The remaining steps of the rotation. @returns lines; commands have their own */
+/** The remaining steps of the rotation, as lines of text. Each command is on a line of its own. */
 function listOpenSteps(clients: ClusterClients, { phase, verified }: Pick<Rotation, 'phase' | 'verified'>) {
   const rotate = `etcd-wizard certs rotate-ca ${clients.profileArg}`;
   if (!verified) return [t`To complete it:`, rotate];
@@ -99,7 +102,8 @@ export const describeDone = (phase: Phase): string =>
 /** @returns lines, with commands indented by two blanks */
 export function listStepsAfter(clients: ClusterClients, { phase, atOnce, stolen }: Rotation): string[] {
   if (phase !== 'removal') return ['', ...indentCommands(listOpenSteps(clients, { phase, verified: true }))];
-  const exports = atOnce ? listExports(clients) : listPlaceUpdates(clients, listNames(clients));
+  // After a gradual rotation, only the clients with a recorded location of their files are listed.
+  const exports = atOnce ? listExports(clients) : listPlaceUpdates(clients, listClientNames(clients));
   if (exports.length === 0) return [];
   const rejection = stolen
     ? t`Clients on other machines are rejected until you give them their new files. Do that only on hosts that you trust:`
@@ -138,10 +142,10 @@ export const checkRotation: Check = (cluster) => {
   const needsSignature = (view: HostView) =>
     !isTrustUpdateOnly(cluster, view) &&
     checkHostCertificates(cluster, view).some((each) => needsNewCertificate(each, view));
-  const hostsWithoutSigner = canSign(input.state) ? [] : hosts.filter(needsSignature);
-  if (hostsWithoutSigner.length > 0)
-    return stop('rotation-cannot-sign', hostsWithoutSigner, {
-      what: t`${formatList(hostsWithoutSigner, t`needs`, t`need`)} certificates, which the old CA can no longer sign and the new one must not sign yet.`,
+  const hostsNeedingSignature = canSign(input.state) ? [] : hosts.filter(needsSignature);
+  if (hostsNeedingSignature.length > 0)
+    return stop('rotation-cannot-sign', hostsNeedingSignature, {
+      what: t`${formatList(hostsNeedingSignature, t`needs`, t`need`)} certificates, which the old CA can no longer sign and the new one must not sign yet.`,
       why: t`The CA of ${input.profile.name} is being rotated, and not every member trusts the new one yet.`,
       remedy: cluster.allServe
         ? [t`Continue the rotation first:`, `etcd-wizard certs rotate-ca ${profileArg}`]

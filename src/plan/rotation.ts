@@ -17,14 +17,14 @@ export const joinPem = (texts: readonly string[]): string =>
 export const getSigningCa = ({ phase, cas }: Rotation, anchor: Anchor): CaPart | undefined =>
   phase === 'trust' ? cas[anchor]?.from : cas[anchor]?.to;
 
-/** The CA as it is in a phase: the one that signs, followed by the other one that members trust. */
+/** What members trust in the rotation's phase: the CA that signs, followed by the other one if it is trusted, too. */
 export function describeCa(rotation: Rotation, anchor: Anchor): KnownCa | undefined {
   const pair = rotation.cas[anchor];
   const signing = getSigningCa(rotation, anchor);
   if (pair === undefined || signing === undefined) return undefined;
-  const trusted = { trust: [pair.from, pair.to], certificates: [pair.to, pair.from], removal: [pair.to] };
+  const trustedByPhase = { trust: [pair.from, pair.to], certificates: [pair.to, pair.from], removal: [pair.to] };
   return {
-    certificatePem: joinPem(trusted[rotation.phase].map(({ certificatePem }) => certificatePem)),
+    certificatePem: joinPem(trustedByPhase[rotation.phase].map(({ certificatePem }) => certificatePem)),
     hasKey: signing.keyFile !== undefined,
     ...(signing.chainPem && { chainPem: signing.chainPem }),
   };
@@ -36,6 +36,9 @@ export const withSigningCa = (profile: Profile, rotation: Rotation | undefined):
     ? { ...profile, ca: { ...rotation.signer, peers: profile.ca.peers, allowedNames: profile.ca.allowedNames } }
     : profile;
 
-/** False while the old CA should sign and cannot: its key was lost, or the profile no longer says how to reach it. */
+/**
+ * False in the first phase of a rotation if the old CA, which must still sign then, is unavailable: its key was lost,
+ * or the profile no longer says how to reach it.
+ */
 export const canSign = ({ rotation }: ControllerState): boolean =>
   rotation?.phase !== 'trust' || rotation.signer !== undefined;

@@ -2,8 +2,8 @@
 import type { DialFact } from './input.ts';
 
 /**
- * The longest round trip between two members. Of several dials between the same two the shortest counts: a busy host makes them
- * longer, not the network.
+ * The longest round trip between two members. Of several test connections (dials) between the same two members the
+ * fastest counts, because the slower ones show a busy host and not the network.
  * @returns undefined if nothing was measured
  */
 export function findSlowestRoute(dials: readonly DialFact[]): { between: string[]; roundTripMs: number } | undefined {

@@ -1,4 +1,7 @@
-/** The order in which a plan is applied to a running cluster. The engine follows it, and the safety check walks it. */
+/**
+ * The order in which a plan is applied to a running cluster: in numbered rounds, and within a round host by host. The
+ * engine follows this order, and the safety check simulates it.
+ */
 import { groupBy } from '../base/group.ts';
 import type { Action, ActionOf } from './types.ts';
 
@@ -23,6 +26,7 @@ export interface Turn {
 
 /** Hosts whose member is not started come first. The others follow one at a time, in the plan's order. */
 export function listTurns(round: readonly Action[]): Turn[] {
+  // Actions on the "controller", the computer that runs etcd-wizard, belong to no host.
   const onHosts = round.filter(({ host }) => host !== 'controller');
   const turns = [...groupBy(onHosts, ({ host }) => host)].map(([host, actions]) => ({
     host,

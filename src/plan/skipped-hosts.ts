@@ -18,7 +18,10 @@ import { buildClusterView, type ClusterView, isRunning } from './view.ts';
 
 export const HOST_SKIPPED = 'host-skipped';
 
-/** @returns the same input if the run needs all hosts, has them, or can do nothing useful without them */
+/**
+ * The input without the hosts to skip. It is returned unchanged if the run needs all hosts, if all are usable, or if
+ * nothing useful can be done without the missing ones.
+ */
 export function withoutAbsentHosts(input: PlanInput): PlanInput {
   if (!canSkipHosts(input) || input.embedded) return input;
   const cluster = buildClusterView(input);
@@ -43,7 +46,8 @@ function canSkip(cluster: ClusterView, skipped: readonly string[]): boolean {
   const convertsAdopted = remainingHosts.some(({ former }) => former !== undefined) && !input.state.rotation?.atOnce;
   if (convertsAdopted || input.allowed.peerUrls !== undefined) return false;
   if (hasQuorum(input, remainingHosts.length, skipped)) return true;
-  // Without a majority no member can start. Renewal needs no start, except in kubeadm's layout.
+  // Without a majority no member can start. A renewal needs no start if the certificate folder is swapped atomically
+  // (`versionedFolder`), which is so except in kubeadm's layout.
   return isRenewal(input) && remainingHosts.every(({ layout }) => layout.versionedFolder !== undefined);
 }
 
@@ -73,13 +77,14 @@ function describeAbsence(cluster: ClusterView, name: string): PreflightFinding |
 
 function describeUnreachable(cluster: ClusterView, name: string): Absence | undefined {
   const { input } = cluster;
-  const found = input.unreachable.find(({ host }) => host === name);
-  if (found === undefined) return undefined;
-  const what = found.what ?? t`${name} could not be reached.`;
-  const why = [found.reason, describeConsequence(cluster)].filter(Boolean).join(' ');
-  if (found.isWithheld) return { what, why, remedy: found.next };
+  const failure = input.unreachable.find(({ host }) => host === name);
+  if (failure === undefined) return undefined;
+  const what = failure.what ?? t`${name} could not be reached.`;
+  const why = [failure.reason, describeConsequence(cluster)].filter(Boolean).join(' ');
+  // The host was not tried, because a thief may have it. `next` already says what to do.
+  if (failure.isWithheld) return { what, why, remedy: failure.next };
   const update = [t`When ${name} can be reached again, bring it up to date:`, formatCatchUp(cluster)];
-  if (!listSilentHosts(cluster).includes(name)) return { what, why, remedy: [...found.next, ...update] };
+  if (!listSilentHosts(cluster).includes(name)) return { what, why, remedy: [...failure.next, ...update] };
   return {
     what,
     why,

@@ -32,10 +32,12 @@ export function planMemberStop(
   const { serviceName: service = '' } = layout;
   const runtime = getRuntime(layout);
   return planAction('stop-foreign', name, {
-    // A separate id, because the default one marks hosts in the journal where a foreign etcd was stopped.
+    // The action's kind is the one for stopping a foreign etcd. The id must differ from that kind's default, by which
+    // the journal of the run records hosts where a foreign etcd was stopped.
     id: `stop-member:${name}`,
     title,
     why,
+    // The "agent" is the kubelet, which runs static pods.
     ...(runtime.hasAgent
       ? { commands: runtime.listStopCommands(layout), service, pod: true }
       : describeServiceStop(getInit(init), service)),

@@ -5,6 +5,7 @@
 import { t } from '../base/language.ts';
 
 interface Result {
+  /** Such as "failed", or "unready" until the timer's first run has succeeded. */
   state: string;
   /** Epoch milliseconds by the host's clock. */
   at: number;
@@ -13,7 +14,7 @@ interface Result {
 
 /**
  * @param content one line: a state, epoch seconds and a message
- * @returns undefined if the timer's setup was interrupted
+ * @returns undefined if there is no such line, as after an interrupted setup of the timer
  */
 export function readLastResult(content = ''): Result | undefined {
   const [, state, seconds, text = ''] = /^(\w+) (\d+) (.*?)[.: ]*$/m.exec(content) ?? [];
@@ -24,7 +25,10 @@ export function readLastResult(content = ''): Result | undefined {
 export const isSetUp = (last: ReturnType<typeof readLastResult>): boolean =>
   last !== undefined && last.state !== 'unready';
 
-/** @param stale the timer's files that differ on the host @returns why a working timer is set up again, if only its scripts differ */
+/**
+ * @param stale the timer's files that differ on the host
+ * @returns why a working timer is set up again; undefined unless only its scripts differ
+ */
 export const explainUpdate = (stale: readonly { path: string }[], last: Result | undefined): string | undefined =>
   isSetUp(last) && stale.length > 0 && stale.every(({ path }) => path.endsWith('.sh'))
     ? t`The script on the host is from another version of etcd-wizard or was edited.`

@@ -11,16 +11,18 @@ import type { ProfileFile } from '../profile/schema.ts';
 const DAY_S = 86_400;
 const HOUR_S = 3600;
 
+/** Parses lines of the form name='value'. The quotes are optional, and empty values are left out. */
 const readAssignments = (text: string): Record<string, string | undefined> =>
   Object.fromEntries([...text.matchAll(/^(\w+)='?([^'\n]+)'?$/gm)].map(([, name, value]) => [name, value]));
 
 /** @param text the settings file of the backup timer; undefined if the host has none */
 export function readSnapshotSettings(text = ''): ProfileFile['snapshots'] {
   const { folder, copy_to: to, ...counts } = readAssignments(text);
-  const [every, keep, copies] = [Number(counts.every), Number(counts.keep), Number(counts.copy_keep)];
-  if (!(every >= HOUR_S) || !(keep >= 1) || folder === undefined) return undefined;
+  const [everySeconds, keep, copies] = [Number(counts.every), Number(counts.keep), Number(counts.copy_keep)];
+  // The comparisons are negated so that a missing value (NaN) fails, too.
+  if (!(everySeconds >= HOUR_S) || !(keep >= 1) || folder === undefined) return undefined;
   return {
-    every: every % DAY_S === 0 ? `${every / DAY_S}d` : `${every / HOUR_S}h`,
+    every: everySeconds % DAY_S === 0 ? `${everySeconds / DAY_S}d` : `${everySeconds / HOUR_S}h`,
     keep,
     directory: posix.dirname(folder),
     ...(to !== undefined && parseCopyPlace(to) && copies >= 1 && { copies: { to, keep: copies } }),

@@ -17,15 +17,26 @@ export interface Plan {
   findings: PreflightFinding[];
   /** Empty: nothing to do. The final verification belongs to every run and is not listed. */
   actions: Action[];
-  /** What a repair takes away. `splitPlan` adds the findings and changes that are losses. */
+  /**
+   * Warnings of what a repair takes away. A "loss" is harm that the user must accept; `splitPlan` adds the findings and
+   * changes that are losses.
+   */
   losses?: PreflightFinding[];
-  /** The settings that change, losses first. In a plan that is blocked as outdated, those that would be undone. */
+  /**
+   * The settings that change, losses first. If the plan is blocked because the profile is outdated, these are the newer
+   * changes that it would undo.
+   */
   changes?: SettingChange[];
-  /** The run does not update the files on the clients' hosts, because they depend on kept settings. */
+  /**
+   * The run leaves some differences from the profile unapplied, and so does not update the clients' files, which depend
+   * on them.
+   */
   keepsSettings?: true;
-  /** The client ports of running members that get another one. */
+  /** By member name, the present client port of each running member whose port changes. */
   formerPorts?: Record<string, number>;
-  /** Written to the state folder before the first host is changed. */
+  /**
+   * Values that the run has decided, such as the token. Written to the state folder before the first host is changed.
+   */
   resolved: Resolved;
   /** Further steps depend on the result of these actions (such as a version that is not known yet), and are planned afterwards. */
   unfinished?: true;
@@ -57,7 +68,7 @@ export interface SettingChange {
 
 /** Certificates requested from an external CA. */
 export interface Waiting {
-  /** Leaf ids without a signed certificate; never empty. */
+  /** The ids of the certificates that are not signed yet, such as "pi1/server"; never empty. */
   missing: string[];
   /** Number of requested certificates, the signed ones included. */
   total: number;
@@ -66,7 +77,7 @@ export interface Waiting {
 interface ActionBase {
   /** Unique and stable between two plans of the same state: `files:pi1`. */
   id: string;
-  /** Member name, or `controller`. */
+  /** A member's name, or `controller` for the computer that runs etcd-wizard. */
   host: string;
   title: string;
   /** Why it is needed, a sentence. */
@@ -91,6 +102,7 @@ export type Phase =
   | ('compact' | 'defragment' | 'renewal' | 'failover' | 'vault');
 
 export type Action = ActionBase &
+  /** Creates the cluster's CAs. An anchor is the port on which a CA is trusted: client or peer. */
   (
     | { kind: 'mint-ca'; anchors: Anchor[] }
     /** Stores the certificate of an external CA as this cluster's trusted CA. */
@@ -128,31 +140,40 @@ export type Action = ActionBase &
     | { kind: 'stop-foreign'; service: string; init?: InitName; pod?: true }
     /** Moves a data directory or file aside without deleting anything. */
     | { kind: 'move-aside'; from: string; to: string }
+    /** Creates the system user etcd if it is missing. */
     | { kind: 'ensure-user' }
     /** Changes the member's peer URLs through the cluster's API. `memberId`: decimal, as in that API; absent if no member answers yet. */
     | { kind: 'member-update'; memberId?: string; peerUrls: string[] }
-    /** Replaces the old addresses that the host has for the time of a change: `own` for itself, and routes to those of its peers. */
+    /**
+     * Sets the old addresses that a host keeps while the members move: `own` is its own old address, and `peers` get
+     * routes to theirs.
+     */
     | {
         kind: 'old-address';
         device: string;
         own?: string;
-        /** What the host dials its peers from. */
+        /** The source address from which the host connects to its peers. */
         source: string;
         peers: { before: string; now: string }[];
         /** The member is stopped first, since it cannot shut down cleanly without its address. */
         stops?: true;
       }
-    /** Announces a new member without a vote. */
+    /** Adds a new member as a learner. */
     | { kind: 'member-add'; peerUrl: string }
     /** Gives a learner its vote, once it has all data. */
     | { kind: 'member-promote'; peerUrl: string }
     /** `clientUrl`: absent if it was never started. */
     | { kind: 'member-remove'; memberId: string; clientUrl?: string }
-    /** Makes a member's data from the snapshot in a folder of their own. `flags`: of etcd's tool. */
+    /**
+     * Restores a member's data from the snapshot into a separate folder. `flags` are passed to etcd's restore command.
+     */
     | { kind: 'snapshot-restore'; folder: string; flags: string[]; token: string }
     /** Moves the restored data from that folder to where the member expects it. */
     | { kind: 'snapshot-place'; folder: string; dataDir: string; walDir?: string }
-    /** Makes etcd's own users and roles those of the profile. `pauses`: only switches them off, until a later action of this kind. */
+    /**
+     * Makes etcd's users and roles match the profile. With `pauses` it only turns authentication off, until a later
+     * action of this kind.
+     */
     | { kind: 'users'; pauses?: true }
     /** Rewrites the copy of the revocations in etcd. */
     | { kind: 'store-revocations' }
@@ -177,12 +198,15 @@ export type Action = ActionBase &
         /** The longest round trip between two members, milliseconds. */
         roundTripMs?: number;
       }
+    /** Writes a member's files. `leaves` are the certificates among them. */
     | {
         kind: 'files';
         leaves: LeafSpec[];
         folders: FolderSpec[];
         files: FileChange[];
+        /** Set if the certificate folder is replaced as a whole, by switching a link to a new version of it. */
         versioned?: Ownership & { folder: string };
+        /** Enables the member's service. */
         enable: boolean;
         /** Private keys that were replaced long ago, to delete. */
         expiredKeys?: string[];
@@ -211,10 +235,13 @@ interface Upgrade {
   version?: string;
 }
 
-/** A folder that is given to the user etcd. */
+/** A folder whose owner is set to the user etcd. */
 export interface OwnedFolder {
   path: string;
-  /** `folder`: only itself. `contents`: with all in it. `data`: also what a restore moved beside it. `versions`: its certificates. */
+  /**
+   * `folder`: only the folder. `contents`: everything in it, too. `data`: also what a restore moved beside it.
+   * `versions`: the versions of a certificate folder.
+   */
   scope: 'folder' | 'contents' | 'data' | 'versions';
 }
 

@@ -1,4 +1,7 @@
-/** Names unfinished operations and the commands that continue them. Pure, and light because `health` loads it. */
+/**
+ * Names unfinished operations and the commands that continue them. Pure, and with few imports, because `health` loads
+ * it.
+ */
 
 import { t } from '../base/language.ts';
 import { nameProgram } from '../base/program-name.ts';
@@ -21,7 +24,7 @@ export interface Progress {
   unfinished?: readonly Unfinished[];
   /** Another process works on the cluster, so nothing is offered for resuming. `name` is its command, such as "member add". */
   running?: { name: string; what: string } | undefined;
-  /** A CA rotation between two phases. Nothing is half done, so it holds up no other advice. */
+  /** A CA rotation between two phases. Nothing is half done then, so other advice still applies. */
   waitingRotation?: Unfinished | undefined;
 }
 
@@ -29,6 +32,7 @@ type Records = Pick<ControllerState, 'operations' | 'restore' | 'uninstall' | 'r
 
 function describeRestore({ restore, resolved }: Records, profileArg: string): Unfinished[] {
   if (restore === undefined) return [];
+  // `exchanges` is true while the members' data is being replaced. Afterward the cluster has the restore's token.
   const { command, exchanges, token } = restore;
   if (exchanges) return [{ what: t`A snapshot restore has not finished.`, command }];
   if (token === resolved?.token)
@@ -83,7 +87,7 @@ export function listResumeCommands(records: readonly RequestRecord[], profileArg
   return commands.size > 0 ? [...commands] : [`etcd-wizard replay ${profileArg}`];
 }
 
-/** Waiting for a signature leaves nothing half done, so only the app's home screen offers these. */
+/** Changes that wait for an external CA. They leave nothing half done, so only the app's home screen offers them. */
 export function listWaiting({ requests = {} }: Pick<ControllerState, 'requests'>, profileArg: string): Unfinished[] {
   const records = Object.values(requests);
   if (records.length === 0) return [];
@@ -91,7 +95,7 @@ export function listWaiting({ requests = {} }: Pick<ControllerState, 'requests'>
   return listResumeCommands(records, profileArg).map((command) => ({ what, command }));
 }
 
-/** Whether an operation is unfinished that no replay can finish. Its half-done state looks like a broken member. */
+/** Whether an operation is unfinished that a replay cannot finish. The half-done state looks like a broken member. */
 export const isBlockingReplay = ({ operations = [], restore, uninstall }: Records, kinds?: JournalKinds): boolean =>
   uninstall !== undefined ||
   restore?.exchanges === true ||
@@ -142,6 +146,7 @@ export const checkUnfinishedRemoval: Check = ({ input: { state } }) =>
         ],
       });
 
+/** Warns of other unfinished operations, unless this run is one that may interrupt them. */
 export const checkUnfinishedOperations: Check = ({ input, profileArg }) => {
   const { state, journalKinds } = input;
   if (canInterruptOthers(input)) return [];
@@ -160,14 +165,17 @@ export const checkUnfinishedOperations: Check = ({ input, profileArg }) => {
   ];
 };
 
-/** Only the cluster knows of a member whose joining was interrupted on another computer, or by a version that kept no record of it. */
+/**
+ * Warns of learners for which this computer has no unfinished operation: their joining was interrupted on another
+ * computer, or by a version of etcd-wizard that kept no record of it.
+ */
 export const checkLearners: Check = ({ input, hosts, profileArg }) => {
   const { state, observed } = input;
   if (canInterruptOthers(input)) return [];
-  const recorded = state.operations?.flatMap(({ members }) => members) ?? [];
+  const membersInOperations = state.operations?.flatMap(({ members }) => members) ?? [];
   const learners = observed?.members.filter(({ isLearner }) => isLearner) ?? [];
   return hosts
-    .filter(({ name, member }) => !recorded.includes(name) && findListed(learners, member) !== undefined)
+    .filter(({ name, member }) => !membersInOperations.includes(name) && findListed(learners, member) !== undefined)
     .map(({ name }) =>
       warn('member-without-vote', [name], {
         what: t`${name} has not finished joining: it cannot vote yet.`,

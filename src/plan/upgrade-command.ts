@@ -15,7 +15,7 @@ export interface UpgradeTarget {
   packageOnlyHosts?: readonly string[] | undefined;
 }
 
-/** Whether the image of pods, or another program, decides on the release. */
+/** Whether the etcd version is decided by the pods' image or by an installation that the wizard does not manage. */
 const isManagedElsewhere = (profile: Profile): boolean =>
   selectRuntime(profile).runsImage || profile.etcd.install === 'present';
 
@@ -33,7 +33,8 @@ export function adviseSystemUpgrade({ profile, packageOnlyHosts = [] }: UpgradeT
 }
 
 /**
- * A host that this run has not reached counts as the last run found it.
+ * Finds the hosts that cannot run an official release. For a host that this run has not reached, the result of the
+ * last run counts.
  * @param leaving a member that the profile has dropped, but that an upgrade would still include
  */
 export function toUpgradeTarget({ input, hosts, profileArg }: ClusterView, leaving?: string) {

@@ -1,4 +1,4 @@
-/** Plans etcd's own users and roles, by which a client may do only what the profile says. */
+/** Plans etcd's users and roles, which limit each client to the access that the profile gives it. */
 import { formatList } from '../base/format.ts';
 import { t } from '../base/language.ts';
 import { unique } from '../base/unique.ts';
@@ -28,7 +28,10 @@ import type { Check } from './preflight/check.ts';
 import type { Action } from './types.ts';
 import type { ClusterView } from './view.ts';
 
-/** The profile's clients and the hosts' own certificates. @returns undefined if every client may do everything */
+/**
+ * One etcd user for each of the profile's clients and each host's own client certificate.
+ * @returns undefined if every client may do everything
+ */
 export function listWantedUsers(profile: Profile): WantedUser[] | undefined {
   if (!hasLimitedClients(profile)) return undefined;
   const { clients } = profile.certificates;
@@ -61,10 +64,12 @@ function findChange(cluster: ClusterView): { steps: UserStep[]; switches?: 'on' 
   if (!isRestore(input)) {
     // The users of a stopped cluster cannot be read. The next replay compares them.
     if (state === 'stopped') return undefined;
-    // An unfinished package upgrade may have left members on 3.4 and 3.5. That upgrade, or its rollback, turns the users on itself.
+    // An unfinished package upgrade may have left members on 3.4 and 3.5, with authentication paused. Only that upgrade
+    // or its rollback (`allowed.packages`) turns it on again.
     const isPausedByUpgrade = !observed?.users && input.state.operations?.some(isUnfinishedPackageUpgrade);
     if (isPausedByUpgrade && !allowed.packages) return undefined;
   }
+  // From here on, `observed.users` is undefined if authentication is off.
   const wantedUsers = listWantedUsers(profile);
   // A snapshot brings its own users, which are compared once it is restored.
   const presentUsers = isRestore(input) ? undefined : observed?.users;
@@ -86,12 +91,12 @@ export function planUsers(cluster: ClusterView): Action[] {
   const [first] = cluster.hosts;
   const change = findChange(cluster);
   if (change === undefined || first === undefined) return [];
-  const limited = cluster.input.profile.certificates.clients.flatMap(({ commonName, access }) =>
+  const accessSummaries = cluster.input.profile.certificates.clients.flatMap(({ commonName, access }) =>
     access ? [t`${commonName} can ${formatAccess(access)}`] : [],
   );
-  const pauses = pausesUsers(cluster);
+  const isPaused = pausesUsers(cluster);
   const pause =
-    pauses && change.switches !== 'off'
+    isPaused && change.switches !== 'off'
       ? planAction('users', first.name, {
           id: 'users:pause',
           title: t`disable client restrictions during the upgrade`,
@@ -110,9 +115,10 @@ export function planUsers(cluster: ClusterView): Action[] {
     why:
       change.switches === 'off'
         ? t`The profile no longer restricts any client.`
-        : t`${limited.join('; ')}. The profile’s other clients are not limited to a key prefix.`,
+        : t`${accessSummaries.join('; ')}. The profile’s other clients are not limited to a key prefix.`,
     commands: change.steps.map(({ command }) => command),
-    round: pauses && change.switches === 'off' ? 0 : 3,
+    // Round 0 runs before any member changes, and round 3 after all of them have.
+    round: isPaused && change.switches === 'off' ? 0 : 3,
   });
   return [...pause, ...users];
 }
@@ -126,12 +132,12 @@ export const checkClientAccess: Check = (cluster) => {
   const patroni = clients.find(({ commonName }) => commonName === 'patroni');
   const usesPatroni = patroni !== undefined || listConsumerKinds(profile).includes('patroni');
   // The running Patroni still has its old certificate and no login.
-  const hasCommonName =
+  const stillHasCommonName =
     change.switches === 'on' &&
     checkClientCertificates(cluster).some(
       ({ leaf, found }) => leaf.id === 'client/patroni' && found?.commonName !== undefined,
     );
-  if (usesPatroni && (!patroni?.anonymous || hasCommonName))
+  if (usesPatroni && (!patroni?.anonymous || stillHasCommonName))
     return stop('patroni-refused', [], {
       what: t`Patroni would lose access to etcd.`,
       why: t`Restricting any client enables etcd authentication. Patroni uses etcd’s JSON gateway, which then rejects any certificate with a common name.`,
@@ -149,7 +155,8 @@ export const checkClientAccess: Check = (cluster) => {
               t`Then add access back to the profile.`,
             ],
     });
-  // A new cluster has no clients yet, and the users in a snapshot are not known before it is restored.
+  // A "loss" is a warning that the user must accept. It is none for a new cluster, which has no clients yet, or for a
+  // restore, whose users are not known beforehand.
   const isLoss = cluster.state !== 'new' && !isRestore(input);
   const kubernetes = warnOfKubernetes(profile, isLoss);
   if (change.switches === undefined) return kubernetes;

@@ -1,4 +1,7 @@
-/** Combines profile, facts and state of each host, as input for the preflight checks and the plan. */
+/**
+ * Combines the profile, the facts collected from each host and this computer's state into the "views" that the
+ * preflight checks and the plan read.
+ */
 
 import type { EtcdProcess, FileFact, HostFacts } from '../base/facts.ts';
 import { quote } from '../base/quote.ts';
@@ -29,6 +32,7 @@ export interface HostView extends RuntimeHost, Program {
   host: ProfileHost;
   member: Member;
   runtime: Runtime;
+  /** The host's architecture, as Go names it. */
   goArch: string;
   /** Set while an adopted member still runs with its original configuration. */
   former?: AdoptedMember;
@@ -57,7 +61,7 @@ export interface HostView extends RuntimeHost, Program {
   newcomer: boolean;
   /** The host is a `newcomer` that had a member of this cluster before, which its service may still start. */
   returns: boolean;
-  /** The service of that member if it is not the cluster's own. */
+  /** The service of that earlier member, if its name differs from the cluster's service name. */
   formerService?: string;
   /** Scheme of the peer listener in this round. Default: https. */
   peerScheme?: PeerScheme;
@@ -71,7 +75,7 @@ export interface ClusterView {
   command: string;
   hosts: HostView[];
   state: Plan['state'];
-  /** The cluster as it answers now. `input.observed` leaves out what the run removes or replaces. */
+  /** The cluster as it answers now. `input.observed` is the same without what the run removes or replaces. */
   present?: ObservedCluster;
   /** The member that leaves, as long as the cluster lists it. */
   leaving?: EtcdMember;
@@ -80,11 +84,11 @@ export interface ClusterView {
   /** Every member serves, including one that leaves. */
   allServe: boolean;
   token: string;
-  /** The cluster's CAs: `client`, and `peer` if peers have their own. */
+  /** Which CAs the cluster has: `client`, and `peer` if peers have their own. */
   anchors: Anchor[];
-  /** The CAs that sign. */
+  /** By anchor, the CA that signs. */
   ca: Partial<Record<Anchor, CertificateInfo>>;
-  /** The CAs that sign and, during a rotation, also the old or the new one. */
+  /** By anchor, the CA that signs and, during a rotation, both the old and the new one. */
   cas: Partial<Record<Anchor, CertificateInfo[]>>;
   /** CAs that this cluster had before. */
   formerCas: CertificateInfo[];
@@ -152,8 +156,8 @@ export const getTrustedCas = ({ input }: Pick<ClusterView, 'input'>, port: Ancho
   inspectChain(input, getTrustedCaPem(input, input.profile.ca.peers === 'same' ? 'client' : port) ?? '');
 
 /**
- * Whether the host's file of trusted CAs is this cluster's; undefined if there is no such CA yet. Trailing blanks are harmless. A
- * leading byte-order mark, which trim() removes too, hides the CA from Go.
+ * Whether the host's file of trusted CAs is this cluster's; undefined if there is no such CA yet. Trailing whitespace
+ * is ignored. Leading characters are not, because a byte-order mark hides the CA from Go.
  */
 export function hasTrustedCa({ input }: ClusterView, { facts, layout }: HostView, anchor: Anchor): boolean | undefined {
   const wanted = getTrustedCaPem(input, anchor);
@@ -162,7 +166,7 @@ export function hasTrustedCa({ input }: ClusterView, { facts, layout }: HostView
   return present !== undefined && sortLines(present) === sortLines(wanted);
 }
 
-/** True for a host that was away when the CA was replaced, or whose files come from a backup of before. */
+/** True if the host trusts a former CA: it was away when the CA was replaced, or its files are from an older backup. */
 export const hasFormerCa = (
   { input, formerCas }: ClusterView,
   { facts, layout }: HostView,
@@ -195,23 +199,24 @@ function buildHostView(
   const { profile, embedded } = input;
   const layout = getLayout(profile, { name: host.name, init: facts.init }, embedded);
   const runtime = getRuntime(layout);
-  const hasLog = facts.dataDirs[layout.walDir ?? layout.dataDir]?.hasWal === true;
-  // An interrupted run may have stopped the member and left its manifest waiting.
+  const hasWal = facts.dataDirs[layout.walDir ?? layout.dataDir]?.hasWal === true;
+  // An interrupted run may have stopped a pod and left its manifest parked at `waitingFile`.
   const configText = (facts.files[layout.confFile] ?? facts.files[layout.waitingFile ?? ''])?.content;
   const configuration = configText === undefined ? undefined : runtime.readConfiguration(configText);
   const configuredCluster = configText === undefined ? undefined : readClusterName(configText);
   const isConfigured = configuredCluster === profile.name;
-  const newcomer = isNewcomer(input, member) || isReplaced(input, configText, hasLog);
+  const newcomer = isNewcomer(input, member) || isReplaced(input, configText, hasWal);
 
   // Without a configuration that the wizard wrote, the host is recognized by the record of the adoption, or by its certificates.
   const isUnconfigured = configuredCluster === undefined;
   const adoptedMember = isUnconfigured ? input.state.adopted?.[host.name] : undefined;
-  const { former, isControlPlane, isAdoptedHost } = classifyAdopted(adoptedMember, member, !newcomer && hasLog);
+  const { former, isControlPlane, isAdoptedHost } = classifyAdopted(adoptedMember, member, !newcomer && hasWal);
   const isSignedBy = (issuers: readonly CertificateInfo[]) =>
     isUnconfigured && hasCertificateFrom(input, facts, layout, issuers);
   const isOurs = (isConfigured && !newcomer) || former !== undefined || isControlPlane || isSignedBy(cas);
   const returns = newcomer && (isConfigured || isAdoptedHost);
 
+  // The settings that the member has on the host now, as ETCD_* variables.
   const current = former ? toVariables(former.settings) : configuration?.variables;
   const dataDirs = [layout.dataDir, ...(isConfigured ? [current?.ETCD_DATA_DIR] : [])];
   const process = facts.etcdProcesses.find(
@@ -235,7 +240,7 @@ function buildHostView(
     configuredCluster,
     isOurs,
     hasFormerFiles: isSignedBy(formerCas),
-    hasStarted: isOurs && hasLog,
+    hasStarted: isOurs && hasWal,
     service: layout.serviceName === undefined ? undefined : facts.services[layout.serviceName],
     process,
     reportedVersion: input.observed?.versions?.[host.name],
@@ -293,14 +298,17 @@ function getClusterState(input: PlanInput, hosts: readonly HostView[]): Plan['st
     : 'stopped';
 }
 
-/** From the profile, this controller's state or the hosts' configuration, in this order; else a new one. */
+/**
+ * The cluster token: a restore's new one, else that of the profile, this computer's state or the hosts, else a fresh
+ * one.
+ */
 function getToken({ profile, state, freshToken, allowed }: PlanInput, hosts: readonly HostView[]): string {
   const tokenOnHosts = hosts.find((view) => view.configuredCluster === profile.name)?.current
     ?.ETCD_INITIAL_CLUSTER_TOKEN;
   return allowed.newToken ?? profile.etcd.token ?? state.resolved?.token ?? tokenOnHosts ?? freshToken;
 }
 
-/** True if this controller created the cluster, or continued it before. */
+/** True if this computer created the cluster, or has run against it before. */
 export const isKnownCluster = (state: ControllerState): boolean =>
   state.resolved?.token !== undefined || state.bootstrappedAt !== undefined;
 

@@ -1,4 +1,7 @@
-/** Walks a plan over the model of its cluster, to find the first step that would take the cluster from its clients. Pure. */
+/**
+ * Simulates a plan on the model of its cluster, to find the first step that would make the cluster unavailable. A
+ * "turn" is what one host does in one round of the plan. Pure.
+ */
 
 import { getQuorum } from '../../etcd/members.ts';
 import { canJoin } from '../../etcd/versions.ts';
@@ -24,13 +27,14 @@ export interface Hazard {
 
 type Planned = Pick<Plan, 'actions' | 'removal'>;
 
-/** A cluster without a quorum has none to lose. An uninstall and a restore stop the cluster on purpose. */
+/** Finds nothing if the cluster has no quorum to lose, or in an uninstall or a restore, which stop it on purpose. */
 export function findHazard(cluster: ClusterView, { actions, removal }: Planned): Hazard | undefined {
   if (actions.length === 0 || !cluster.serves || removal || isRestore(cluster.input)) return undefined;
   const refused = listRefusedSources(cluster);
   let members = buildModel(cluster);
   const staysSmall = listVoters(actions.reduce(applyAction, members)).length <= 2;
-  // Hosts without a restart change at the same time, so a step counts only if it makes things worse.
+  // Hosts without a restart change at the same time, in no fixed order. So a turn is a hazard only if it makes the
+  // state worse than it was before.
   for (const turn of listRounds(actions).flatMap(([, round]) => listTurns(round))) {
     const turnActions = turn.start ? [...turn.steps, turn.start] : turn.steps;
     const membersAfter = turnActions.reduce(applyAction, members);
@@ -73,6 +77,7 @@ const isRestart = ({ start }: Turn): boolean => start?.kind === 'restart' && sta
 
 export const listVoters = (members: readonly ModelMember[]): ModelMember[] => members.filter(({ votes }) => votes);
 
+/** @param without a member that counts as down */
 function hasQuorum(members: readonly ModelMember[], without?: string): boolean {
   const voters = listVoters(members);
   return voters.filter(({ isUp, name }) => isUp && name !== without).length >= getQuorum(voters.length);
@@ -80,8 +85,8 @@ function hasQuorum(members: readonly ModelMember[], without?: string): boolean {
 
 /**
  * Whether the cluster can do without this member during its restart. With one or two members every restart interrupts
- * the quorum, which is accepted if the other member is up. A cluster that grows to three must restart them afterward
- * instead.
+ * the quorum, which is accepted if the other member is up. It is not accepted if the plan grows the cluster to three:
+ * the restart can then wait until the third member votes.
  */
 function canSpare(members: readonly ModelMember[], host: string, staysSmall: boolean): boolean {
   if (hasQuorum(members, host)) return true;

@@ -7,6 +7,7 @@ import type { Action } from '../types.ts';
 import { type ClusterView, type HostView, isRunning } from '../view.ts';
 
 export interface Outage {
+  /** The members whose stop interrupts the quorum. */
   hosts: string[];
   /** The number of voting members at that time. */
   size: number;
@@ -28,10 +29,10 @@ export function findOutage(cluster: ClusterView, actions: readonly Action[]): Ou
       if (kind === 'member-remove') voters.delete(host);
       if (kind === 'member-promote') voters.add(host);
     }
-    const mayServe = isQuorum(voters, [...running, ...uninspected]);
+    const mayHaveHadQuorum = isQuorum(voters, [...running, ...uninspected]);
     const stoppedVoters = unique(batch.flatMap(listStopped)).filter((name) => running.has(name) && voters.has(name));
     for (const name of stoppedVoters) running.delete(name);
-    if (mayServe && stoppedVoters.length > 0 && !isQuorum(voters, [...running])) {
+    if (mayHaveHadQuorum && stoppedVoters.length > 0 && !isQuorum(voters, [...running])) {
       outageHosts.push(...stoppedVoters);
       size = voters.size;
       isTogether ||= stoppedVoters.length > 1;
@@ -48,7 +49,10 @@ export const hasRunningMajority = (cluster: ClusterView): boolean =>
 const isQuorum = (voters: ReadonlySet<string>, names: readonly string[]): boolean =>
   [...voters].filter((name) => names.includes(name)).length >= getQuorum(voters.size);
 
-/** The voting members before the run. The profile has those after it. */
+/**
+ * The voting members before the run; the profile has those after it. `present` is what the cluster itself reported.
+ * Without that, the hosts' configurations are used, and else the profile.
+ */
 export function listPresentVoters({ present, hosts, input: { profile } }: ClusterView): string[] {
   if (present !== undefined && present.members.length > 0) {
     const voters = present.members.filter(({ isLearner }) => !isLearner);
@@ -98,6 +102,7 @@ function listBatches({ state }: ClusterView, actions: readonly Action[]): Action
   });
 }
 
+// `action.starts` names the members that an action restarts by itself, so they count as both stopped and started.
 const listStarted = (action: Action): string[] => (isStart(action) ? [action.host] : (action.starts ?? []));
 
 const listStopped = (action: Action): string[] => (stopsMember(action) ? [action.host] : (action.starts ?? []));
@@ -111,12 +116,14 @@ function stopsMember(action: Action): boolean {
     case 'restart':
       return true;
     case 'stop-foreign':
+      // This kind of action also stops the cluster's own member; only the id tells.
       return action.id.startsWith('stop-member:');
     case 'old-address':
       return action.stops === true;
     case 'files':
       return action.whileStopped === true;
     case 'mend':
+      // A fix of file owners may have to stop the member.
       return action.owners !== undefined && action.owners.stop.length > 0;
     default:
       return false;

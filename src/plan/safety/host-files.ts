@@ -14,13 +14,14 @@ export const listWrittenTexts = (actions: readonly Action[]): Pick<RenderedFile,
 /** The host's text files as they will be after these actions of that host. */
 export function readHostTexts(view: HostView, actions: readonly Action[]): HostTexts {
   const { facts, layout } = view;
+  // `facts.launch` has the files that define how etcd is started, such as units and drop-ins.
   const texts = new Map<string, LaunchText>(facts.launch?.texts.map((each) => [each.path, each]));
   for (const { path, content: text, changedAt: modifiedAt } of Object.values(facts.files))
     if (text !== undefined) texts.set(path, { path, text, modifiedAt });
   for (const action of actions) if (action.kind === 'move-aside') texts.delete(action.from);
   for (const { path, text } of listWrittenTexts(actions)) {
     texts.set(path, { path, text });
-    // A new manifest replaces one that is waiting.
+    // A new manifest replaces the parked manifest of a stopped pod.
     if (path === layout.confFile) texts.delete(layout.waitingFile ?? '');
   }
   return {

@@ -33,14 +33,15 @@ export interface ModelMember {
 export function buildModel(cluster: ClusterView): ModelMember[] {
   const { input, hosts, leaving } = cluster;
   const { members = [], serving = [] } = input.observed ?? {};
-  const entries = hosts.map(({ member }) => findListed(members, member));
+  const listedEntries = hosts.map(({ member }) => findListed(members, member));
+  // For a member whose host takes no part in the run.
   const describeOther = ({ id, name, isLearner }: EtcdMember): ModelMember => {
     const isUp = serving.includes(name);
     return { id, name: name || formatMemberId(id), votes: !isLearner, isRunning: isUp, isUp, endpoints: [] };
   };
   return [
-    ...hosts.map((view, index) => describeHost(cluster, view, entries[index])),
-    ...members.filter((each) => !entries.includes(each)).map(describeOther),
+    ...hosts.map((view, index) => describeHost(cluster, view, listedEntries[index])),
+    ...members.filter((each) => !listedEntries.includes(each)).map(describeOther),
     ...(leaving ? [describeOther(leaving)] : []),
   ];
 }
@@ -49,7 +50,7 @@ function describeHost({ input }: ClusterView, view: HostView, entry: EtcdMember 
   const { name, facts, layout, former } = view;
   const isUp = input.observed?.serving.includes(name) === true;
   // An adopted member uses other files.
-  const read = (role: 'server' | 'peer') =>
+  const readCertificate = (role: 'server' | 'peer') =>
     former ? undefined : inspectFile(input, facts.files[layout.certificates[role].cert]);
   const configured = view.current?.ETCD_ADVERTISE_CLIENT_URLS?.split(',');
   const listReachable = (urls?: string[]) =>
@@ -63,8 +64,8 @@ function describeHost({ input }: ClusterView, view: HostView, entry: EtcdMember 
     isUp,
     endpoints: listReachable(entry?.clientUrls),
     nextEndpoints: configured && listReachable(configured),
-    server: read('server'),
-    peer: read('peer'),
+    server: readCertificate('server'),
+    peer: readCertificate('peer'),
     version: getPresentVersion(view),
   };
 }
@@ -82,9 +83,11 @@ function getChange(member: ModelMember, action: Action): Partial<ModelMember> {
     case 'member-promote':
       return { votes: true, isUp: member.isRunning };
     case 'stop-foreign':
+      // This kind of action also stops the cluster's own member; only the id tells.
       return action.id.startsWith('stop-member:') ? STOPPED : {};
     case 'old-address':
       return action.stops ? STOPPED : assumeRepaired(member);
+    // A fix that the doctor has planned.
     case 'mend':
       return assumeRepaired(member);
     case 'files':

@@ -70,35 +70,38 @@ function checkHost(
   const stops = problemsByStart.find((problems) => problems.some(isStop))?.filter(isStop);
   if (stops !== undefined) {
     const why = t`This run would start ${name}, and it would not come back as it is.`;
-    return stop(UNSAFE_START, [name], { ...describe(name, stops, why), remedy: advise(cluster, view, plan, stops) });
+    return stop(UNSAFE_START, [name], {
+      ...describeProblems(name, stops, why),
+      remedy: advise(cluster, view, plan, stops),
+    });
   }
   // Next, the state that the plan leaves behind is checked, since a reboot would start the member with it.
   const hasRun = hasStarted || process !== undefined;
-  // What cannot be checked is no known danger, so only a plan that starts the member mentions it.
+  // A problem of the kind "unknown" could not be checked. It is mentioned only if the plan starts the member.
   const problemsAfterRun = hasRun ? listProblemsAfter(plan.actions).filter(({ kind }) => kind !== 'unknown') : [];
   const warnings = problemsByStart.find((problems) => problems.length > 0);
   if (warnings !== undefined && !problemsAfterRun.some(isStop)) {
     const why = t`This run starts ${name} that way. If you did not intend that, correct it first.`;
-    return warn(UNSAFE_START, [name], { ...describe(name, warnings, why), isLoss: true });
+    return warn(UNSAFE_START, [name], { ...describeProblems(name, warnings, why), isLoss: true });
   }
   if (problemsAfterRun.length > 0) {
-    const text = describe(name, problemsAfterRun, t`A reboot or a crash starts etcd, too.`);
+    const text = describeProblems(name, problemsAfterRun, t`A reboot or a crash starts etcd, too.`);
     return warn(UNSAFE_START, [name], { ...text, remedy: advise(cluster, view, plan, problemsAfterRun), isLoss: true });
   }
   const isChanged = plan.actions.some(({ host }) => host === name);
-  // Last, a danger that this plan removes is reported if it concerns data or membership. The plan's own steps name a
-  // damaged file well enough.
+  // Last, a danger that this plan removes is reported if it concerns data or membership. Other dangers, such as a
+  // damaged file, are clear from the plan's own steps.
   const problemsNow =
     isChanged && process ? listProblemsAfter([]).filter(({ kind }) => kind === 'membership' || kind === 'data') : [];
   if (problemsNow.length === 0 || view.newcomer) return undefined;
-  const text = describe(name, problemsNow, t`This plan corrects that. Apply it before the host reboots.`);
+  const text = describeProblems(name, problemsNow, t`This plan corrects that. Apply it before the host reboots.`);
   return warn(UNSAFE_START, [name], { ...text, isLoss: true });
 }
 
 /** The list of problems is cut, because a replaced start command changes many settings at once. */
 const MAX_LISTED = 3;
 
-function describe(name: string, [first, ...rest]: readonly StartProblem[], why: string) {
+function describeProblems(name: string, [first, ...rest]: readonly StartProblem[], why: string) {
   const unlisted = rest.length - MAX_LISTED;
   const more = unlisted > 0 ? [t`${formatCount(unlisted, 'setting')} more would change.`] : [];
   return {
@@ -107,6 +110,7 @@ function describe(name: string, [first, ...rest]: readonly StartProblem[], why: 
   };
 }
 
+/** The remedy for the first problem, which depends on the file or variable that causes it. */
 function advise(cluster: ClusterView, view: HostView, plan: Plan, [problem]: readonly StartProblem[]): string[] {
   const { profileArg, input } = cluster;
   const { name, host, layout, facts, runtime } = view;
@@ -118,7 +122,8 @@ function advise(cluster: ClusterView, view: HostView, plan: Plan, [problem]: rea
       t`Remove the variable from systemd’s environment, and from DefaultEnvironment= in system.conf if it is there:`,
       onHost(quoteAll(['systemctl', 'unset-environment', problem.variable])),
     ];
-  // The kubelet restarts a member as soon as its manifest is corrected.
+  // The running process has force-new-cluster, but its files no longer do. A pod needs no advice: the kubelet restarts
+  // it as soon as its manifest is corrected.
   if (problem?.isOnlyRunning && !runtime.runsImage)
     return [
       t`Make sure that nothing on ${name} sets force-new-cluster anymore. Only then, restart that member yourself:`,
@@ -142,11 +147,11 @@ function advise(cluster: ClusterView, view: HostView, plan: Plan, [problem]: rea
     ];
   // In a replay, the problem is what remains after its own steps, so another replay would not help. A replay that waits
   // for signatures has not planned those steps yet.
-  const isReplayed = cluster.command === getReplayCommand(cluster) && plan.waiting === undefined;
-  if (problem?.kind === 'version' && !isReplayed)
+  const isCompleteReplay = cluster.command === getReplayCommand(cluster) && plan.waiting === undefined;
+  if (problem?.kind === 'version' && !isCompleteReplay)
     return [t`To check this upgrade and apply it one member at a time:`, `etcd-wizard replay ${profileArg}`];
   if (facts.files[path] === undefined && facts.launch?.texts.some((each) => each.path === path))
     return [t`Correct that line on ${name}.`];
-  if (isReplayed) return [t`A replay does not change that. Correct it on ${name}.`];
+  if (isCompleteReplay) return [t`A replay does not change that. Correct it on ${name}.`];
   return [t`To restore the cluster’s own files:`, `etcd-wizard replay ${profileArg}`];
 }

@@ -1,4 +1,6 @@
-/** Stops a plan that has a hazard, before anything is changed. Pure. */
+/**
+ * Stops a plan that has a hazard (a step that would make the cluster unavailable), before anything is changed. Pure.
+ */
 
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
@@ -25,7 +27,7 @@ const HARM = {
   version: t`The member’s etcd is older than the cluster.`,
 };
 
-/** A hazard that does not follow from the state of the hosts is the planner's fault. */
+/** Turns a hazard into blocking findings. If the state of the hosts does not explain it, it is reported as a bug. */
 function explain(cluster: ClusterView, plan: Plan, { kind, action, members }: Hazard): PreflightFinding[] {
   const { actions } = plan;
   if (kind === 'isolated')

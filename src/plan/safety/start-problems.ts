@@ -25,7 +25,7 @@ import { checkTlsFiles } from './tls-files.ts';
 export interface PlannedStart {
   /** The host's actions that come before the start. */
   after: readonly Action[];
-  /** The plan has checked the change to the host's installed etcd, and names it. */
+  /** The plan already checks and reports the change to the host's version of etcd, so that change is expected. */
   isUpgradePlanned: boolean;
   /** The plan adds members to the cluster. */
   addsMembers: boolean;
@@ -35,6 +35,7 @@ export function listStartProblems(cluster: ClusterView, view: HostView, start: P
   const texts = readHostTexts(view, start.after);
   const programs = listPrograms(view, start.after);
   const expectations = listExpectations(cluster, view, start);
+  // A "launch" is the command line and environment with which the host's files would start etcd.
   const problems = view.runtime.listLaunches(view, texts).flatMap(({ launch, files }) => {
     const [file = view.layout.confFile] = files;
     // An adopted member may run as a service of another name until its first replay.
@@ -48,12 +49,13 @@ export function listStartProblems(cluster: ClusterView, view: HostView, start: P
 
 const INSTALLS: readonly Action['kind'][] = ['install-package', 'switch-etcd'];
 
+/** The etcd binaries that the host has after these actions. */
 function listPrograms(view: HostView, actions: readonly Action[]): ProgramFact[] {
   const { facts, binary, version, returnsTo } = view;
   const planned = { path: binary, exists: true, version };
   const present = [...(facts.launch?.programs ?? []), ...(facts.etcd ? [{ ...facts.etcd, exists: true }] : [])];
-  const isInstalled = returnsTo !== undefined || actions.some(({ kind }) => INSTALLS.includes(kind));
-  return isInstalled ? [planned, ...present] : present;
+  const getsPlannedBinary = returnsTo !== undefined || actions.some(({ kind }) => INSTALLS.includes(kind));
+  return getsPlannedBinary ? [planned, ...present] : present;
 }
 
 function listExpectations(cluster: ClusterView, view: HostView, start: PlannedStart): Expectations {
@@ -71,10 +73,12 @@ function listExpectations(cluster: ClusterView, view: HostView, start: PlannedSt
   if (former) planned.push({ settings: former.settings });
   if (start.isUpgradePlanned) planned.push({ version: view.version });
   if (process === undefined) {
+    // A stopped member may start with any version that a member runs. Without that list, it may keep its own.
     const versions = Object.values(observed?.versions ?? { own: runningVersion });
     planned.push(describeAddresses(view, presentFiles), ...versions.map((version) => ({ version })));
   }
   const hasRunBefore = (findListed(observed?.members ?? [], view.member)?.clientUrls.length ?? 0) > 0;
+  // The running process does not use the files that are in its data directory now.
   const isDataReplaced = process !== undefined && facts.dataDirs[layout.dataDir]?.notUsedBy?.includes(process.pid);
   let data: Expectations['data'];
   if (isDataReplaced) data = { state: 'replaced', path: layout.dataDir };

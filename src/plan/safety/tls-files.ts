@@ -10,7 +10,7 @@ import type { Action } from '../types.ts';
 import { type ClusterView, type HostView, hasFormerCa, hasTrustedCa, inspectFile } from '../view.ts';
 import { listWrites } from './host-files.ts';
 
-/** Checks the cluster's own files, as far as the next start uses them and the plan does not replace them. */
+/** Checks those TLS files of the cluster that the next start uses and that the plan does not replace. */
 export function checkTlsFiles(
   cluster: ClusterView,
   view: HostView,
@@ -18,6 +18,7 @@ export function checkTlsFiles(
   actions: readonly Action[],
 ): StartProblem[] {
   const { facts, layout, former, process } = view;
+  // An adopted member that still has its original setup uses other files.
   if (former) return [];
   const writtenPaths = listWrites(actions).map(({ path }) => path);
   const isUsedUnchanged = (path: string) =>
@@ -41,6 +42,7 @@ export function checkTlsFiles(
   )) {
     const certificate = inspectFile(cluster.input, facts.files[cert]);
     if (certificate === undefined) problems.push(refuseStart(t`the file contains no certificate`, cert));
+    // A key whose public key could not be read is assumed to match.
     else if ((facts.files[key]?.publicKey ?? certificate.publicKey) !== certificate.publicKey)
       problems.push(refuseStart(t`the private key does not match the certificate`, key));
     else if (cert === peer.cert && certificate.notAfter < cluster.input.now && cluster.hosts.length > 1)
