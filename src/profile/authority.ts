@@ -11,7 +11,7 @@ import type { Parsed, Profile, ProfileFile } from './schema.ts';
 export const hasOwnAuthority = ({ ca: { source, existing } }: Pick<Parsed, 'ca'>): boolean =>
   source === 'self-signed' || (source === 'existing' && existing?.intermediate === true);
 
-/** The location of an external CA. A different location may mean a different CA. */
+/** A key that identifies where an external CA is kept. A different location may mean a different CA. */
 export const formatCaPlace = ({ ca: { existing, vault } }: Pick<Profile, 'ca'>): string =>
   JSON.stringify(
     vault ? [vault.address, vault.namespace ?? '', vault.mount] : [existing?.host ?? '', existing?.certFile],

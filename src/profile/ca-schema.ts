@@ -23,6 +23,7 @@ const vaultRole = vaultName(t`a Vault role name ({host} stands for the host)`);
 const vaultMount = vaultName(t`a Vault mount path such as pki ({host} stands for the host)`);
 export const ca = z.strictObject({
   source: oneOf(['self-signed', 'existing', 'vault']).default('self-signed'),
+  /** Whether peers have a CA of their own, or the same as clients. */
   peers: oneOf(['separate', 'same']).optional(),
   fingerprint: z
     .string()
@@ -59,6 +60,7 @@ export const ca = z.strictObject({
         .optional(),
       mount: vaultMount.default('pki'),
       roles: z.strictObject({ server: vaultRole, peer: vaultRole, client: vaultRole }),
+      /** Allows an http:// address. */
       plainHttp: z.boolean().default(false),
       /** Each host renews its certificates by a timer, with its own login. */
       renewOnHosts: z.boolean().optional(),

@@ -12,8 +12,9 @@ export const hasLimitedClients = ({ certificates: { clients } }: Clients): boole
 
 /** Clients whose certificate alone grants full access come first. */
 export const listClientsByRights = ({ certificates: { clients } }: Clients): Client[] => {
-  const isLimited = ({ access, anonymous }: Client) => Number(access !== undefined || anonymous === true);
-  return [...clients].sort((a, b) => isLimited(a) - isLimited(b));
+  // An anonymous client, whose certificate has no common name, needs a password as well.
+  const getRank = ({ access, anonymous }: Client) => Number(access !== undefined || anonymous === true);
+  return [...clients].sort((a, b) => getRank(a) - getRank(b));
 };
 
 /**
@@ -28,7 +29,7 @@ export function restoreClientFields(file: ProfileFile, earlierClients: readonly 
 }
 
 /** Common names of the hosts' own client certificates (plan/leaves.ts). */
-const listHostNames = (parsed: Parsed): string[] => [
+const listHostCommonNames = (parsed: Parsed): string[] => [
   ...parsed.hosts.flatMap(({ name, dnsNames }) => [name, ...dnsNames.slice(0, 1)]),
   ...(usesKubeadmLayout(parsed) ? ['kube-etcd-healthcheck-client', 'kube-apiserver-etcd-client'] : []),
 ];
@@ -37,7 +38,7 @@ export function checkClientAccess(parsed: Parsed, report: ReportProblem): void {
   if (!hasLimitedClients(parsed)) return;
   const { clients } = parsed.certificates;
   const path = ['certificates', 'clients'];
-  const hostNames = listHostNames(parsed);
+  const hostNames = listHostCommonNames(parsed);
   for (const [index, { commonName, access }] of clients.entries()) {
     if (access === undefined) continue;
     if (commonName === 'root')
@@ -48,9 +49,9 @@ export function checkClientAccess(parsed: Parsed, report: ReportProblem): void {
         commonName,
         t`a different name: a host’s certificate already uses this one`,
       );
-    for (const [at, { prefix }] of access.entries())
-      if (access.findIndex((each) => each.prefix === prefix) < at)
-        report([...path, index, 'access', at, 'prefix'], prefix, t`each prefix only once`);
+    for (const [ruleIndex, { prefix }] of access.entries())
+      if (access.findIndex((each) => each.prefix === prefix) < ruleIndex)
+        report([...path, index, 'access', ruleIndex, 'prefix'], prefix, t`each prefix only once`);
   }
   if (!clients.some(({ commonName, anonymous }) => commonName === 'root' && !anonymous))
     report(

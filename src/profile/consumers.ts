@@ -15,6 +15,7 @@ export type ClientHost = Pick<ProfileHost, 'name' | 'address' | 'ssh'>;
 export const CLIENT_TITLES: Record<ClientKind, string> = {
   etcdctl: 'etcdctl',
   kubeadm: 'kubeadm',
+
   k3s: 'K3s',
   patroni: 'Patroni',
   prometheus: 'Prometheus',
@@ -44,6 +45,7 @@ export const findControlPlaneEndpoint = (profile: Pick<Profile, 'consumers'>): s
 export const findPodSubnet = (profile: Pick<Profile, 'consumers'>): string | undefined =>
   listEntries(profile).find(({ kind }) => kind === 'kubeadm')?.podSubnet;
 
+/** The address of the Kubernetes API server on a host. */
 export const toApiAddress = (address: string): string =>
   address.includes(':') ? `[${address}]:6443` : `${address}:6443`;
 
@@ -59,6 +61,7 @@ export function proposeControlPlaneEndpoint(profile: Profile, first: string): st
   return findControlPlaneEndpoint(profile) ?? toApiAddress(address);
 }
 
+/** The default common name of this program's client certificate. */
 export const getOwnClient = (kind: ClientKind): string => (kind === 'etcdctl' ? kind : OWN_CLIENT[kind]);
 
 /** The programs whose files and settings every run keeps up to date, with the certificate that each one uses. */
@@ -67,6 +70,7 @@ export const listConnected = (profile: Pick<Profile, 'consumers'>): { kind: Clie
     .filter(({ connected }) => connected)
     .map(({ kind, client = getOwnClient(kind) }) => ({ kind, client }));
 
+/** A program is "connected" if every run keeps its files and settings up to date. */
 export const isConnected = (profile: Pick<Profile, 'consumers'>, kind: ClientKind): boolean =>
   listConnected(profile).some((each) => each.kind === kind);
 
@@ -87,12 +91,13 @@ export function followMembers(before: ProfileFile, after: ProfileFile, renamed?:
   const consumers = after.consumers.map((consumer) => {
     if (typeof consumer === 'string') return consumer;
     const names = consumer.members?.map((name) => (name === renamed?.[0] ? renamed[1] : name));
-    const formerMembers = before.hosts.filter(({ name }) => names?.includes(name) && !findCurrentHost(name));
+    const departedMembers = before.hosts.filter(({ name }) => names?.includes(name) && !findCurrentHost(name));
+    // A host that was listed by a member's address follows that member to its new one.
     const updatedHosts = (consumer.hosts ?? []).map((host) => {
       const member = before.hosts.find(({ address }) => address === host.address);
       return { ...host, address: findCurrentHost(member?.name)?.address ?? host.address };
     });
-    const hosts = [...updatedHosts, ...formerMembers.map(({ address, ssh }) => ({ address, ...(ssh && { ssh }) }))];
+    const hosts = [...updatedHosts, ...departedMembers.map(({ address, ssh }) => ({ address, ...(ssh && { ssh }) }))];
     return {
       ...consumer,
       ...(names && { members: names.filter(findCurrentHost) }),

@@ -1,4 +1,7 @@
-/** Schema of `snapshots.copies`: where the hosts copy their snapshots to, outside of the cluster. Without its secrets. */
+/**
+ * Schema of `snapshots.copies`: the place outside the cluster to which the hosts copy their snapshots. Its passwords
+ * are not part of the profile.
+ */
 
 import * as z from 'zod';
 import { t } from '../base/language.ts';
@@ -16,7 +19,7 @@ export type CopyPlace =
   | { kind: 'disk'; folder: string }
   | { kind: 's3' };
 
-/** @returns undefined if it is invalid */
+/** @returns undefined if `to` is none of the supported destinations */
 export function parseCopyPlace(to: string): CopyPlace | undefined {
   const [, user, host, port, path] = SSH_URL.exec(to) ?? [];
   if (user !== undefined && host !== undefined && path !== undefined)

@@ -47,17 +47,17 @@ export function checkAcrossFields(parsed: Parsed): ProfileProblem[] {
 
 function checkHosts(parsed: Parsed, report: ReportProblem): void {
   const { hosts } = parsed;
-  const clientPort = (each: (typeof hosts)[number]) => each.clientPort ?? parsed.etcd.clientPort;
-  const peerPort = (each: (typeof hosts)[number]) => each.peerPort ?? parsed.etcd.peerPort;
+  const getClientPort = (each: (typeof hosts)[number]) => each.clientPort ?? parsed.etcd.clientPort;
+  const getPeerPort = (each: (typeof hosts)[number]) => each.peerPort ?? parsed.etcd.peerPort;
 
   reportRepeated(report, ['hosts'], hosts, 'name', t`a unique name; % has the same one`);
   // Names that a file system or a user could confuse.
   const expectedName = t`a name that differs from %’s by more than case`;
   reportRepeated(report, ['hosts'], hosts, 'name', expectedName, ({ name }) => name.toLowerCase());
-  // Members may share an address only with ports of their own (one machine, as `try` has it).
+  // Members may share an address only if their ports differ, as in the local cluster of `etcd-wizard try`.
   for (const [port, what] of [
-    [peerPort, t`peer`],
-    [clientPort, t`client`],
+    [getPeerPort, t`peer`],
+    [getClientPort, t`client`],
   ] as const) {
     const expected = t`a unique address; % has the same address and ${what} port`;
     reportRepeated(
@@ -70,12 +70,12 @@ function checkHosts(parsed: Parsed, report: ReportProblem): void {
     );
   }
   hosts.forEach((each, index) => {
-    if (clientPort(each) === peerPort(each))
+    if (getClientPort(each) === getPeerPort(each))
       report(
         each.peerPort === undefined && each.clientPort === undefined
           ? ['etcd', 'peerPort']
           : ['hosts', index, 'peerPort'],
-        peerPort(each),
+        getPeerPort(each),
         t`a port other than the client port`,
       );
     if (parsed.addressing === 'dns' && each.dnsNames.length === 0)
@@ -95,6 +95,7 @@ function checkCa(parsed: Parsed, report: ReportProblem): void {
       ca.peers,
       t`same: one CA signs everything; set ca.existing.intermediate: true to give peers their own CA`,
     );
+  // A PKCS#12 file may contain the key.
   if (ca.existing?.intermediate && ca.existing.keyFile === undefined && !/\.(p12|pfx)$/i.test(ca.existing.certFile))
     report(['ca', 'existing', 'keyFile'], undefined, t`the CA key, because intermediate is true`);
   if (ca.existing?.host !== undefined && !hosts.some(({ name }) => name === ca.existing?.host))
@@ -181,7 +182,8 @@ function checkConsumers({ consumers, hosts }: Parsed, report: ReportProblem): vo
   const names = hosts.map(({ name }) => name);
   for (const [index, consumer] of consumers.entries()) {
     if (typeof consumer === 'string') continue;
-    for (const [at, name] of (consumer.members ?? []).entries())
-      if (!names.includes(name)) report(['consumers', index, 'members', at], name, t`one of ${names.join(', ')}`);
+    for (const [memberIndex, name] of (consumer.members ?? []).entries())
+      if (!names.includes(name))
+        report(['consumers', index, 'members', memberIndex], name, t`one of ${names.join(', ')}`);
   }
 }

@@ -37,6 +37,7 @@ function toTree(profile: ProfileFile): Tree {
   const { hosts, certificates, consumers } = profile;
   const clients = certificates?.clients?.map(({ commonName, ...client }) => [commonName, client]);
   const entries = (consumers ?? []).map((each) => (typeof each === 'string' ? { kind: each } : each));
+  // Each kind of consumer maps to its settings, or to a list of them if the profile has that kind several times.
   const programs = [...groupBy(entries, ({ kind }) => kind)].map(([kind, sameKind]) => {
     const settings = sameKind.map(({ kind: _, ...rest }) => rest);
     return [kind, settings.length === 1 ? settings[0] : settings];
@@ -59,6 +60,7 @@ function fromTree(tree: Tree): ProfileFile {
   const { certificates, consumers } = tree;
   if (isObject(certificates) && certificates.clients)
     file.certificates = { ...certificates, clients: toList(certificates.clients, 'commonName') };
+  // A consumer without settings is written as its bare kind.
   if (consumers)
     file.consumers = toList(consumers, 'kind').map((each) => (Object.keys(each).length > 1 ? each : each.kind));
   return file as ProfileFile;
@@ -69,10 +71,11 @@ function fromTree(tree: Tree): ProfileFile {
  * mean the same as an absent field, except in `access` and in etcd's flags.
  */
 function normalize(value: unknown, path: FieldPath): unknown {
-  const isEmptyMeaningful = path.at(-1) === 'access' || path[1] === 'extraArgs';
+  const isEtcdFlag = path[1] === 'extraArgs';
+  const isEmptyMeaningful = path.at(-1) === 'access' || isEtcdFlag;
   if (!isEmptyMeaningful && (value === false || isDeepStrictEqual(value, []))) return undefined;
   if (Array.isArray(value)) return value.map((each) => normalize(each, [...path, '']));
-  if (!isObject(value)) return path[1] === 'extraArgs' ? String(value) : value;
+  if (!isObject(value)) return isEtcdFlag ? String(value) : value;
   const hasNames = NAMED_LISTS.includes(path.join('.'));
   const sharedFields = Object.entries(value).filter(([key]) => hasNames || !LOCAL_FIELDS.has(key));
   const entries = sharedFields.map(([key, each]) => [key, normalize(each, [...path, key])]);
@@ -84,6 +87,7 @@ const getOwn = (tree: unknown, key: string): unknown =>
 
 function compare(from: unknown, to: unknown, path: FieldPath): Difference[] {
   if (Array.isArray(from) || Array.isArray(to) || !isObject(from) || !isObject(to)) {
+    // The order of the extra SANs does not matter.
     const sort = (value: unknown) => (path.at(-1) === 'extraSans' && Array.isArray(value) ? value.toSorted() : value);
     return isDeepStrictEqual(sort(from), sort(to)) ? [] : [{ path, from, to }];
   }
@@ -99,7 +103,7 @@ export const listDifferences = (from: ProfileFile, to: ProfileFile): Difference[
     (each) => each.path.join('.') !== 'etcd.token' || (each.from !== undefined && each.to !== undefined),
   );
 
-/** One field is, or contains, the other. */
+/** Whether the two paths name the same field, or one field contains the other. */
 const overlaps = (one: FieldPath, other: FieldPath): boolean =>
   one.every((key, index) => index >= other.length || other[index] === key);
 
@@ -115,6 +119,7 @@ export function copyFields<Target extends ProfileFile>(
   source: ProfileFile,
   paths: readonly FieldPath[],
 ): Target {
+  // Follows the path down both trees, and takes the source's value at its end.
   const copy = (into: unknown, from: unknown, [key, ...rest]: FieldPath): unknown => {
     if (key === undefined) return from;
     const entries = Object.entries({ ...(into as Tree), [key]: copy(getOwn(into, key), getOwn(from, key), rest) });
@@ -126,6 +131,7 @@ export function copyFields<Target extends ProfileFile>(
 
 /** Gives another computer's profile the SSH settings of this one. A new host is reached like the last known member. */
 export function withOwnSsh(theirProfile: ProfileFile, ownProfile: ProfileFile): ProfileFile {
+  // The settings that are not specific to one host, such as user, key and bastion.
   const { host: _host, port: _port, ...sharedFields } = ownProfile.hosts.at(-1)?.ssh ?? {};
   const knownHosts = [
     ...ownProfile.hosts,

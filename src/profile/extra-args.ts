@@ -1,9 +1,10 @@
 /**
- * etcd flags that a profile may not set through `extraArgs`: the wizard decides them, and a second value would
- * either be fatal (flag and environment of one name, etcd's pkg/flags) or open the cluster.
+ * The etcd flags that a profile may not set through `extraArgs`. The wizard sets them itself. A second value would
+ * either keep etcd from starting (it refuses a flag and a variable of the same name) or weaken the cluster's security.
  */
 import { t } from '../base/language.ts';
 
+/** Patterns of flag names, each with the reason that the error message gives. */
 const RESERVED: readonly [RegExp, string][] = [
   [
     /^(cert|key|trusted-ca|peer-cert|peer-key|peer-trusted-ca|client-cert|client-key|peer-client-cert|peer-client-key|client-crl|peer-crl)-file$/,

@@ -35,6 +35,7 @@ export const certificateName = validatedLine(
 );
 export const ipAddress = validatedLine(
   t`an IPv4 or IPv6 address such as 10.0.11.1`,
+  // "%" would begin an IPv6 zone, as in fe80::1%eth0.
   (text) => isIP(text) !== 0 && !text.includes('%') && !isUnspecified(text),
 );
 export const hostOrIp = withoutLeadingDash(t`a hostname or an address`).refine(
@@ -72,7 +73,7 @@ function isCidr(text: string): boolean {
   return family !== 0 && Number(bits) <= (family === 4 ? 32 : 128);
 }
 
-/** A dual-stack cluster has two, separated by a comma. */
+/** Address ranges in CIDR notation. A dual-stack cluster has two, separated by a comma. */
 export const subnets = validatedLine(t`an address range, such as 10.244.0.0/16`, (text) =>
   text.split(',').every(isCidr),
 );
@@ -80,6 +81,7 @@ export const subnets = validatedLine(t`an address range, such as 10.244.0.0/16`,
 export const hostAndPort = validatedLine(
   t`a DNS name or IP address with an optional port, such as k8s.home:6443`,
   (text) => {
+    // The port is optional; the default of 1 only lets a missing one pass the range check.
     const [, name, ipv6, port = '1'] = /^(?:([^:[\]]+)|\[(.*:.*)\])(?::(\d+))?$/.exec(text) ?? [];
     return hostOrIp.safeParse(name ?? ipv6).success && Number(port) >= 1 && Number(port) <= 65_535;
   },

@@ -13,6 +13,7 @@ import { profileSchema } from './schema.ts';
 
 /** One line, at most 60 characters. */
 export function formatValue(field: string, value: unknown): string {
+  // etcd's cluster token is an identifier, not a secret.
   if (isSecretName(field) && field !== 'etcd.token') return HIDDEN_VALUE;
   if (typeof value === 'string') return formatText(value);
   const text = JSON.stringify(value) ?? String(value);
@@ -28,8 +29,8 @@ const formatText = (text: string): string =>
 export const HIDDEN_VALUE = t`(hidden; profiles must not contain secrets)`;
 
 /**
- * Whether every field name in the text (`ssh: {`, `"ssh":{`, `- ssh:`) is one of the schema's, or a typo of one. Their
- * values are not secret.
+ * Whether every field name in the text (`ssh: {`, `"ssh":{`, `- ssh:`) is one of the schema's, or a typo of one. The
+ * schema's fields hold no secrets, so such text can be shown.
  */
 function hasKnownNames(text: string): boolean {
   const names = [...text.slice(0, 2000).matchAll(/(?:^|[\s{[,"'])([\p{L}_][\p{L}\d_-]{1,60})["']?:(?!\/\/)/gu)];
@@ -44,6 +45,7 @@ const getFieldNames = (): ReadonlySet<string> => {
   return cachedFieldNames;
 };
 
+/** All property names in a JSON Schema, at any depth. */
 function collectNames(schema: unknown): string[] {
   if (typeof schema !== 'object' || schema === null) return [];
   return Object.entries(schema).flatMap(([key, inner]) => [

@@ -8,10 +8,10 @@ import type { Profile } from './schema.ts';
 export const HANDOFFS = ['etcdctl', 'kubeadm', 'k3s', 'prometheus', 'dns', 'patroni'] as const;
 export type HandoffKind = (typeof HANDOFFS)[number];
 
-/** Consumers with hosts of their own that files are copied to. */
+/** Consumers are programs that use the cluster. These kinds run on hosts to which their files are copied. */
 export type ConsumerKind = 'kubeadm' | 'k3s' | 'patroni' | 'prometheus';
 
-/** The usual common name of each consumer's own client. */
+/** The default common name of each consumer's client certificate. */
 export const OWN_CLIENT: Record<ConsumerKind, string> = {
   kubeadm: 'kube-apiserver-etcd-client',
   k3s: 'k3s',
@@ -19,7 +19,7 @@ export const OWN_CLIENT: Record<ConsumerKind, string> = {
   prometheus: 'prometheus',
 };
 
-/** Forms of each hand-off, the usual one first. */
+/** The output formats of each hand-off, the default one first. */
 export const FORMATS = {
   etcdctl: ['env', 'profile', 'flags', 'powershell'],
   kubeadm: ['v1beta4', 'v1beta3', 'apiserver'],
@@ -42,7 +42,7 @@ export interface HandoffInput<Kind extends HandoffKind = HandoffKind> {
   profileArg: string;
   format: (typeof FORMATS)[Kind][number];
   endpoints: readonly string[];
-  /** A client of the profile, and its files on this machine. */
+  /** The common name of one of the profile's clients. `files` are its files on this computer. */
   client: string;
   files: ClientFiles;
   /** etcd's version on the oldest member, if known. */
@@ -68,7 +68,7 @@ export interface Rendered {
   notes: string[];
   /** Why the client will not work with this cluster. It is shown before everything else. */
   warning?: { text: string; isUpgradable: boolean };
-  /** A file that belongs to these settings alone: --install writes it, too. */
+  /** A settings file that holds nothing but this hand-off, so that --install can write it, too. */
   file?: SettingsFile;
 }
 
@@ -77,7 +77,7 @@ export interface SettingsFile {
   content: string;
   /** It gets the owner and mode of the client's key. */
   isSecret?: boolean;
-  /** Only printed commands use it, so its absence alone is no drift. */
+  /** Only commands that are printed for the user need this file, so the host is not outdated if it alone is missing. */
   isHelper?: boolean;
   /** Default: 0644. */
   mode?: number;

@@ -1,4 +1,7 @@
-/** Whether a profile wants kubeadm's files; apart from the schema so that planning needs no zod. */
+/**
+ * Whether a profile uses static pods or kubeadm's file layout. Separate from the schema, so that planning need not load
+ * zod.
+ */
 import type { Parsed } from './schema.ts';
 
 /** Chosen explicitly, or implied by the stacked topology. */

@@ -6,7 +6,7 @@ import { t } from '../base/language.ts';
 export const PROFILE_NAME = /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/;
 export const NAME_RULE = t`Use up to 63 lowercase letters, digits and "-" (not first or last).`;
 export const MEMBER_NAME = /^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/;
-/** A login on a host; what begins with a dash could be read as an option. */
+/** A user name on a host. It must not begin with a dash, which could be read as an option. */
 export const LOGIN_NAME = /^[A-Za-z_][A-Za-z0-9_.@-]*\$?$/;
 /** A client certificate's common name, which is also the user of etcd's own user management. */
 export const CLIENT_NAME = /^[A-Za-z0-9]([A-Za-z0-9._:@-]{0,62}[A-Za-z0-9])?$/;
@@ -25,7 +25,7 @@ export const isDnsName = (text: string): boolean =>
   !/^[\d.]+$/.test(text) &&
   text.split('.').every((label) => DNS_LABEL.test(label));
 
-/** What a certificate may be for: a DNS name, one wildcard label in front allowed, or an address. */
+/** A valid SAN: an IP address, or a DNS name that may begin with a wildcard label. */
 export const isCertificateName = (text: string): boolean => isIP(text) !== 0 || isDnsName(text.replace(/^\*\./, ''));
 
 /** 0.0.0.0 and ::, in any spelling. */
@@ -35,5 +35,5 @@ export const isUnspecified = (address: string): boolean => /^(0+\.){3}0+$|^(0*:)
 export const parseImageVersion = (image: string): string | undefined =>
   /:v?(\d+\.\d+\.\d+)(?:-\d+)?(?:@|$)/.exec(image)?.[1];
 
-/** Usually resolved by multicast DNS, which the official builds of etcd and etcdctl do not use. */
+/** A .local name is usually resolved by multicast DNS, which the official builds of etcd and etcdctl do not use. */
 export const isMulticastName = (name = ''): boolean => name.toLowerCase().endsWith('.local');

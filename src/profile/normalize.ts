@@ -31,11 +31,12 @@ function correctIssue(file: unknown, issue: Issue, parentPath: Path): void {
   if (value !== undefined) Reflect.set(parent, key, value);
 }
 
+/** The value that the text stands for in the field that the schema refused; undefined if that is unclear. */
 function interpret(text: string, issue: Issue): unknown {
   if (issue.code === 'invalid_value') return issue.values.find((each) => toSlug(String(each)) === toSlug(text));
   if (issue.code !== 'invalid_type') return undefined;
   if (issue.expected === 'boolean') return ON_OFF.get(text.toLowerCase()) ?? parseYesNo(text);
-  // A leading zero may mean octal, and a comma or a point may mean thousands or decimals.
+  // Only plain digits count: a leading zero may mean octal, and a comma or a point may mean thousands or decimals.
   const isNumber = ['int', 'number'].includes(issue.expected) && /^(?:0|[1-9]\d{0,14})$/.test(text);
   return isNumber ? Number(text) : undefined;
 }

@@ -1,4 +1,6 @@
-/** Schema of the profile's `notify` section: where the hosts send alerts. Without its secret. */
+/**
+ * Schema of the profile's `notify` section: where the hosts send alerts. The password or token is not in the profile.
+ */
 
 import * as z from 'zod';
 import { LANGUAGES, type Language, t } from '../base/language.ts';

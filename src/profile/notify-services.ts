@@ -32,9 +32,10 @@ export function findService(to: string): { service: NotifyService; parts: string
   return undefined;
 }
 
-/** Variables of the host's script: the service, and where it is. */
+/** The variables for the alert script on the hosts. Those that the service does not use are empty. */
 export function toNotifyVariables({ to, server = '', login = '' }: NotifyDestination): Record<string, string> {
   const { service, parts } = findService(to) ?? { service: 'webhook', parts: [] };
+  // The groups of the service's pattern in SERVICES: server and topic or room, or only the recipient or the program.
   const [first = '', second = ''] = parts;
   const serviceVariables = {
     ntfy: { url: first, topic: second },
@@ -45,7 +46,7 @@ export function toNotifyVariables({ to, server = '', login = '' }: NotifyDestina
       // Most servers accept only the login's own address as the sender.
       from: login.includes('@') ? login : first,
       login,
-      // Without a password to protect, encryption is opportunistic, as between mail servers.
+      // Options of curl. Without a password to protect, encryption is opportunistic, as between mail servers.
       encryption: login !== '' || server.startsWith('smtps:') ? '--ssl-reqd' : '--ssl -k',
     },
     webhook: {},
@@ -73,7 +74,10 @@ export function parseNotifyVariables({
   return service === 'mail' ? { to, server: url, ...(login && { login }) } : { to };
 }
 
-/** Whether a secret that was given for one destination may go to the other: topics, rooms and recipients may differ. */
+/**
+ * Whether two destinations have the same service and server, so that one's secret may be sent to the other. Topics,
+ * rooms and recipients may differ.
+ */
 export function isSameServer(one: NotifyDestination | undefined, other: NotifyDestination): boolean {
   const identify = ({ to, server }: NotifyDestination) => {
     const { service, parts = [] } = findService(to) ?? {};
@@ -89,7 +93,7 @@ export function isSameServer(one: NotifyDestination | undefined, other: NotifyDe
 export const isValidSecret = ({ to }: Pick<NotifyDestination, 'to'>, secret: string): boolean =>
   to === 'webhook' ? /^https?:\/\/[^\s"\\]+$/.test(secret) && URL.canParse(secret) : !/\p{Cc}/u.test(secret);
 
-/** A token sent to this URL can be read on the network. */
+/** Whether the URL is plain http to another machine, so that a token sent to it can be read on the network. */
 export const isUnencrypted = (url: string): boolean =>
   /^http:\/\/(?!(?:localhost|127(?:\.\d+){3}|\[::1\])(?:[:/]|$))/.test(url);
 

@@ -28,12 +28,14 @@ export const isDataFolder = ownFields('etcd.dataDir', 'etcd.walDir', 'hosts.*.da
 
 const isHostLocation = ownFields(...['address', 'dnsNames', 'peerPort', 'zone'].map((key) => `hosts.*.${key}`));
 
+/** The path of a host that is added or removed is `hosts.NAME`. */
+const isWholeHost = ({ path }: Difference): boolean => path[0] === 'hosts' && path.length === 2;
+
 /**
  * An edit that adds or removes a host, or changes its address, DNS names, peer port or zone. A host's other fields only
  * override etcd's settings.
  */
-export const isMembership: Owns = (edit) =>
-  isHostLocation(edit) || (edit.path[0] === 'hosts' && edit.path.length === 2);
+export const isMembership: Owns = (difference) => isHostLocation(difference) || isWholeHost(difference);
 
 /** Everything that the members' peer URLs depend on. */
 export const isAddress: Owns = (edit) => isMembership(edit) || ownFields('addressing', 'etcd.peerPort')(edit);

@@ -10,6 +10,7 @@ import { usesKubeadmLayout } from './kubeadm.ts';
 import { listReleaseArchives } from './releases.ts';
 import type { Parsed, ParseResult, Profile, ProfileProblem } from './schema.ts';
 import { formatField, profileSchema, SCHEMA_VERSION } from './schema.ts';
+
 export function parseProfile(value: unknown): ParseResult {
   const parsed = profileSchema.safeParse(value);
   if (parsed.success) {
@@ -21,7 +22,7 @@ export function parseProfile(value: unknown): ParseResult {
   for (const problem of parsed.error.issues.flatMap((issue) => toProblems(issue, value)))
     if (!byField.has(problem.field)) byField.set(problem.field, problem);
   const problems = [...byField.values()];
-  // Errors that depend on several fields are reported at the same time, as far as the rest of the profile is valid.
+  // To report errors across fields in the same run, the profile is parsed again without its invalid values.
   const remainder = profileSchema.safeParse(removeInvalid(value, problems));
   const isNew = ({ field }: ProfileProblem) =>
     !problems.some((known) => field.startsWith(known.field) || known.field.startsWith(field));
@@ -84,8 +85,9 @@ function describeExpected(issue: z.core.$ZodIssue, path: readonly (string | numb
 
 /** YAML distinguishes a number from a string by quotes, which an error message does not show. */
 function explainQuotes(issue: z.core.$ZodIssue, value: unknown): string {
-  const isText = issue.code === 'invalid_type' && issue.expected === 'string';
-  if (isText && (typeof value === 'number' || typeof value === 'boolean') && !/"\d/.test(issue.message))
+  const expectsText = issue.code === 'invalid_type' && issue.expected === 'string';
+  // A message that contains a quoted number, such as "3.5.16", already shows that quotes are needed.
+  if (expectsText && (typeof value === 'number' || typeof value === 'boolean') && !/"\d/.test(issue.message))
     return t`, in quotes: "${value}"`;
   return '';
 }
@@ -96,6 +98,7 @@ const listFields = (path: readonly (string | number)[]): string[] => Object.keys
 const listRequiredFields = (path: readonly (string | number)[]): string[] =>
   Object.entries(getShape(path)).flatMap(([name, field]) => (field.safeParse(undefined).success ? [] : [name]));
 
+/** The schemas of the fields of the object at this path; empty if there is no object. */
 function getShape(path: readonly (string | number)[]): Readonly<Record<string, z.ZodType>> {
   const unwrapOptional = (schema: unknown): unknown =>
     schema instanceof z.ZodOptional || schema instanceof z.ZodDefault || schema instanceof z.ZodPrefault
@@ -115,7 +118,7 @@ function describeObject(path: readonly (string | number)[]): string {
 }
 
 function describeType(type: string, path: readonly (string | number)[]): string {
-  const words: Record<string, string> = {
+  const descriptions: Record<string, string> = {
     object: describeObject(path),
     array: t`a list`,
     record: t`fields, indented below it`,
@@ -123,7 +126,7 @@ function describeType(type: string, path: readonly (string | number)[]): string 
     string: t`text`,
     number: t`a number`,
   };
-  return words[type] ?? type;
+  return descriptions[type] ?? type;
 }
 
 const getValueAt = (value: unknown, path: readonly (string | number)[]): unknown =>
@@ -133,7 +136,10 @@ const getValueAt = (value: unknown, path: readonly (string | number)[]): unknown
     value,
   );
 
-/** The value without its errors; required fields get placeholders that conflict with nothing (RFC 5737 addresses). */
+/**
+ * A copy without the invalid values. Required fields get placeholders that conflict with nothing, such as RFC 5737
+ * addresses.
+ */
 function removeInvalid(value: unknown, problems: readonly ProfileProblem[]): unknown {
   const copy: unknown = structuredClone(value);
   for (const { path, field } of problems) {

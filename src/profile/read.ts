@@ -52,6 +52,7 @@ export function checkProfile(rawText: string, source: string): CheckedProfile {
     file = normalizeValues(file);
     result = parseProfile(file);
   }
+  // These names must stay visible in output, even if one happens to equal a known secret.
   if (result.ok) keepNamesReadable([result.profile.name, ...result.profile.hosts.map(({ name }) => name)]);
   if (result.ok) return { ok: true, read: { profile: result.profile, file: file as ProfileFile, text } };
   const problems = result.problems
@@ -66,6 +67,7 @@ export function checkProfile(rawText: string, source: string): CheckedProfile {
  */
 const repairCopiedText = (text: string): string =>
   (text.includes('\n') ? text : text.replace(/[\r\u0085\u2028\u2029]/g, '\n'))
+    // In order: unusual spaces in the indentation, a no-break space after a list's dash, curly quotes around a value.
     .replace(/^[ \u00a0\u2000-\u200a\u202f\u3000]+/gm, (indent) => ' '.repeat(indent.length))
     .replace(/^( *-)[\u00a0\u202f]/gm, '$1 ')
     .replace(/(: )[\u201c-\u201f]([^"\u201c-\u201f\n]*)[\u201c-\u201f]$/gm, '$1"$2"');
@@ -142,6 +144,7 @@ function parseYaml(
     const { line, col } = lines.linePos(offset);
     return t`line ${line}, column ${col}`;
   };
+  // A NUL, or the replacement character that stands for invalid UTF-8.
   const binaryOffset = text.search(/[\0\ufffd]/);
   if (binaryOffset >= 0) {
     const before = text.slice(0, binaryOffset).split('\n');
@@ -161,6 +164,7 @@ function parseYaml(
       t`The alias *${cleanLine(endlessAlias)} refers to a block that contains it, which creates an infinite loop.`,
     );
   const anchors = new Set<string>();
+  // Refuses an alias without an earlier anchor, and deep nesting.
   visit(document, (_key, node, path) => {
     if (isAlias(node) && !anchors.has(node.source) && node.range)
       fail(
@@ -168,6 +172,7 @@ function parseYaml(
         t`${formatPosition(node.range[0])}: "*${cleanLine(node.source)}" starts with *; put it in quotes`,
       );
     if (isNode(node) && !isAlias(node) && node.anchor !== undefined) anchors.add(node.anchor);
+    // Each level of a mapping adds two nodes to the path: the mapping and the key-value pair.
     if (path.length <= MAX_DEPTH * 2) return undefined;
     return fail(
       t`is nested too deeply`,
@@ -211,7 +216,7 @@ function toValue(document: Document.Parsed<ParsedNode>, source: string): unknown
   }
 }
 
-/** The line of a field, else of the nearest field above it that is there. */
+/** The line of a field or, if it is missing, of its nearest parent. */
 function findLine(
   document: Document.Parsed<ParsedNode>,
   lines: LineCounter,

@@ -39,9 +39,10 @@ function parsesTo(text: string, wanted: unknown): boolean {
 }
 
 type Path = readonly (string | number)[];
-/** Without undefined fields and without anything shared, which would be written as aliases. */
+/** A copy without undefined fields and without shared objects, which YAML would write as aliases. */
 const toPlainData = (file: ProfileFile): unknown => JSON.parse(JSON.stringify(file));
 
+/** Changes the document at `path` from `before` to `after`, and keeps as many nodes, with their comments, as it can. */
 function merge(document: Document, path: Path, before: unknown, after: unknown): void {
   if (isDeepStrictEqual(before, after)) return;
   const node = document.getIn(path, true);
@@ -64,6 +65,7 @@ function mergeList(document: Document, path: Path, before: unknown[], after: unk
   const getItemName = (item: unknown) => (isObject(item) ? (item.name ?? item.commonName) : undefined);
   const remainingItems = [...before];
   const names = new Set(after.map(getItemName));
+  // Removes the named items that are gone, then any surplus at the end. The rest is matched by position.
   for (let index = remainingItems.length - 1; index >= 0; index -= 1) {
     const name = getItemName(remainingItems[index]);
     if (name !== undefined && !names.has(name)) {

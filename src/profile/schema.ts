@@ -32,7 +32,7 @@ const ssh = z.strictObject({
   user: withoutLeadingDash(t`a login name`).regex(LOGIN_NAME, t`a login name`).optional(),
   port: port.optional(),
   identityFile: withoutLeadingDash(t`the path to a private key file`).optional(),
-  /** ProxyJump: one bastion, `[user@]host[:port]`, or a Host alias of ~/.ssh/config. */
+  /** SSH's ProxyJump: one bastion, as `[user@]host[:port]` or as a Host alias from ~/.ssh/config. */
   jump: withoutLeadingDash(t`a bastion as [user@]host[:port]`)
     .regex(/^(?!.*:.*@)[A-Za-z0-9_.@:[\]-]+$/, t`a bastion as [user@]host[:port]`)
     .optional(),
@@ -93,7 +93,7 @@ const client = z.strictObject({
   commonName: z
     .string({ error: t`a client name` })
     .regex(CLIENT_NAME, t`a client name of letters, digits, ".", "_", "-", ":", "@"`),
-  /** Its certificate has no common name, so that etcd's JSON gateway accepts it while etcd's users are on. */
+  /** Its certificate has no common name, so that etcd's JSON gateway accepts it while authentication is on. */
   anonymous: z.boolean().optional(),
   /**
    * The key prefixes that this client may use, enforced by etcd's authentication. Without this field it may use all
@@ -125,6 +125,7 @@ const certificates = z.strictObject({
     .default([{ commonName: 'root' }]),
 });
 
+/** A consumer is a program that uses the cluster. */
 export const consumerKind = oneOf(['etcdctl', 'kubeadm', 'k3s', 'patroni', 'prometheus']);
 const consumer = z.union(
   [
@@ -149,7 +150,7 @@ const consumer = z.union(
   },
 );
 
-/** Field by field; what depends on several fields is in cross-check.ts. */
+/** Validates each field by itself. Rules that depend on several fields are in cross-check.ts. */
 export const profileSchema = z.strictObject({
   schemaVersion: z.literal(SCHEMA_VERSION, { error: t`the number ${SCHEMA_VERSION}` }),
   name: z
@@ -172,14 +173,15 @@ export const profileSchema = z.strictObject({
 
 /** As written in a file: only schemaVersion, name and hosts are required. */
 export type ProfileFile = z.input<typeof profileSchema>;
+/** With the schema's defaults, but without those that depend on other fields. */
 export type Parsed = z.output<typeof profileSchema>;
 export type ProfileHost = Parsed['hosts'][number];
 export type SshSettings = ProfileHost['ssh'];
 export type KeyAlgorithm = Parsed['certificates']['keyAlgorithm'];
 
 /**
- * With every default filled in, except what only facts or a run decide (`etcd.install`, `version`, `token`,
- * `ca.fingerprint`).
+ * A profile with every default filled in, except for what is decided from the hosts or by a run (`etcd.install`,
+ * `version`, `token`, `ca.fingerprint`).
  */
 export interface Profile extends Parsed {
   addressing: 'dns' | 'ip';

@@ -22,7 +22,7 @@ export function spliceYaml(text: string, wanted: unknown): string | undefined {
   if (document.errors.length > 0 || !collectEdits(text, document.contents, document.toJS(), wanted, edits))
     return undefined;
   // Edits are applied from the end, so that earlier offsets stay valid. Two insertions at one offset end up in the
-  // order of their collection.
+  // order in which they were collected.
   const ordered = edits.map((edit, index) => ({ ...edit, index })).sort((a, b) => b.from - a.from || b.index - a.index);
   return ordered.reduce(
     (result, { from, to, text: replacement }) => result.slice(0, from) + replacement + result.slice(to),
@@ -30,12 +30,13 @@ export function spliceYaml(text: string, wanted: unknown): string | undefined {
   );
 }
 
-/** Notes what has to be edited below a node. @returns false when it cannot be done in place */
+/** Appends to `edits` what has to change in and below a node. @returns false if that cannot be done in place */
 function collectEdits(text: string, node: unknown, before: unknown, after: unknown, edits: Edit[]): boolean {
   if (isDeepStrictEqual(before, after)) return true;
   if (isAlias(node)) return false;
   if (isScalar(node) && node.range && !node.type?.startsWith('BLOCK') && !isObject(after) && !Array.isArray(after)) {
     edits.push({ from: node.range[0], to: node.range[1], text: formatInline(after) });
+    // An empty value has no text to replace.
     return node.range[1] > node.range[0];
   }
   if (isSeq(node) && Array.isArray(before) && Array.isArray(after) && before.length === after.length)
@@ -56,16 +57,17 @@ function collectMapEdits(
   );
   const addedFields = Object.entries(after).filter(([key]) => !(key in before));
   if (!canEditExisting || addedFields.length === 0) return canEditExisting;
-  const last = map.items.at(-1);
-  const first = map.items[0]?.key;
-  const end = last === undefined ? undefined : findValueEnd((last.value ?? last.key) as Node);
-  if (end === undefined || !isScalar(first) || !first.range) return false;
+  const lastPair = map.items.at(-1);
+  const firstKey = map.items[0]?.key;
+  const end = lastPair === undefined ? undefined : findValueEnd((lastPair.value ?? lastPair.key) as Node);
+  if (end === undefined || !isScalar(firstKey) || !firstKey.range) return false;
   if (map.flow) {
     const fields = addedFields.map(([key, value]) => `, ${formatInline(key)}: ${formatInline(value)}`);
     edits.push({ from: end, to: end, text: fields.join('') });
     return true;
   }
-  const indent = ' '.repeat(first.range[0] - (text.lastIndexOf('\n', first.range[0] - 1) + 1));
+  // New fields start in the column of the first key, on the line after the last value.
+  const indent = ' '.repeat(firstKey.range[0] - (text.lastIndexOf('\n', firstKey.range[0] - 1) + 1));
   const block = new Document(Object.fromEntries(addedFields)).toString(ONE_LINE).replace(/^(?=.)/gm, indent);
   const newline = text[end - 1] === '\n' ? end - 1 : text.indexOf('\n', end);
   edits.push(
@@ -90,6 +92,7 @@ function findLastBlockChild(node: Node | null | undefined): unknown {
 
 /** A value on one line, quoted where a comma, a bracket or its type requires it. */
 const formatInline = (value: unknown): string => {
+  // Formats a one-item list in brackets, which forces that quoting, and then cuts the brackets off.
   const document = new Document([value]);
   if (isSeq(document.contents)) document.contents.flow = true;
   return document

@@ -37,7 +37,7 @@ const MAX_FILE_BYTES = 64 * MAX_PROFILE_BYTES;
 
 export interface LoadedProfile extends ReadProfile {
   path: string;
-  /** False for a profile given by path: it is never rewritten. */
+  /** True for a saved profile. False for a profile given by path, which is never rewritten. */
   stored: boolean;
 }
 
@@ -140,7 +140,10 @@ export class ProfileStore {
     return { ...read, path, stored };
   }
 
-  /** The text as stored, valid or not. @throws WizardError `no-such-profile`, `bad-profile` for no file or a huge one, `state` */
+  /**
+   * The text as stored, valid or not.
+   * @throws WizardError `no-such-profile`, `bad-profile` if it is huge or not a regular file, `state` if it is unreadable
+   */
   async text(reference: string): Promise<string> {
     const { path } = this.resolve(reference);
     try {
@@ -148,8 +151,8 @@ export class ProfileStore {
     } catch (cause) {
       if (!(cause instanceof UnreadableFileError)) throw cause;
       if (cause.failure === 'missing') throw createMissingError(reference, path);
-      const isForbidden = cause.failure === 'forbidden' || cause.failure === 'failed';
-      throw createReadError(path, cause, isForbidden ? 'state' : 'bad-profile');
+      const isAccessProblem = cause.failure === 'forbidden' || cause.failure === 'failed';
+      throw createReadError(path, cause, isAccessProblem ? 'state' : 'bad-profile');
     }
   }
 
@@ -167,7 +170,7 @@ export class ProfileStore {
     return this.#write(profile.name, existingText === undefined ? newText : rewriteProfile(existingText, file));
   }
 
-  /** Saves a profile's own text with its comments, under `name` where that is another. @throws like {@link save} */
+  /** Saves a profile's text with its comments. If `name` is given, the profile is renamed. @throws like {@link save} */
   async saveText(text: string, source: string, name?: string): Promise<string> {
     const { file, profile } = readProfile(text, source);
     const target = name ?? profile.name;
@@ -198,8 +201,8 @@ export class ProfileStore {
   }
 
   /**
-   * The text of the saved profile with this name, if there is one. @throws WizardError `bad-input` if it may not be
-   * replaced
+   * The text of the saved profile with this name, if there is one.
+   * @throws WizardError `bad-input` if it exists and `replace` is false
    */
   async #readExisting(name: string, replace: boolean): Promise<string | undefined> {
     if (!(await this.has(name))) return undefined;
@@ -215,9 +218,10 @@ export class ProfileStore {
     const path = this.path(name);
     const { file } = readProfile(text, path);
     try {
-      // conf would make the folder with the umask's rights.
+      // conf would create the folder with default permissions.
       await mkdir(this.folder, { recursive: true, mode: 0o700 });
       await chmod(this.folder, 0o700);
+      // Assigning to `store` makes conf write the file, with the text that `serialize` returns.
       new Conf<Record<string, unknown>>({
         projectName: 'etcd-wizard',
         projectSuffix: '',
@@ -240,14 +244,14 @@ export class ProfileStore {
     return path;
   }
 
-  /** Closes the folder and the file to other users, if this user owns them. */
+  /** Removes other users' access to the folder and the file, if this user owns them. */
   async #restrictModes(path: string): Promise<void> {
     for (const [target, mode] of [
       [this.folder, 0o700],
       [path, 0o600],
     ] as const) {
-      const found = await stat(target);
-      if (isOpenToOthers(found.mode) && found.uid === process.getuid?.()) await chmod(target, mode);
+      const stats = await stat(target);
+      if (isOpenToOthers(stats.mode) && stats.uid === process.getuid?.()) await chmod(target, mode);
     }
   }
 }

@@ -3,7 +3,7 @@
 import { type Document, type ErrorCode, isScalar, type LineCounter, visit, type YAMLError, YAMLParseError } from 'yaml';
 import { t } from '../base/language.ts';
 
-/** Further errors are usually consequences of one mistake. */
+/** More errors than this are usually consequences of one mistake. */
 const MAX_MESSAGES = 9;
 
 const EXPLANATIONS: Partial<Record<ErrorCode, string>> = {
@@ -28,8 +28,8 @@ const TYPOS: readonly [RegExp, string][] = [
 ];
 
 /**
- * The parser recovers from these errors, so the next one is reported too. After any other, it loses its place, and
- * later errors are only consequences.
+ * The parser recovers from these errors, so the next error is reported too. After any other kind it loses its place,
+ * and later errors are only consequences.
  */
 const SELF_CONTAINED_ERRORS: readonly ErrorCode[] = [
   'DUPLICATE_KEY',
@@ -63,9 +63,9 @@ export function explainSyntaxErrors(
   formatLine: (line: string) => string,
 ): string[] {
   const messages: string[] = [];
-  const rows = text.split(/\r?\n/);
+  const textLines = text.split(/\r?\n/);
   for (const [pattern, explanation] of TYPOS) {
-    const typos = rows.flatMap((row, index) =>
+    const typos = textLines.flatMap((row, index) =>
       pattern.test(row) ? [t`line ${index + 1}, ${formatLine(row.trim())}: ${explanation}`] : [],
     );
     if (typos.length > 0) return typos.slice(0, MAX_MESSAGES);
@@ -73,7 +73,8 @@ export function explainSyntaxErrors(
   const reported = new Set<number>();
   for (const { code, message, pos } of errors) {
     const { line } = lines.linePos(pos[0]);
-    const row = (rows[line - 1] ?? '').replace(/(^|\s)#.*/, '').trim();
+    // The line without its comment.
+    const row = (textLines[line - 1] ?? '').replace(/(^|\s)#.*/, '').trim();
     if (reported.has(line)) continue;
     reported.add(line);
     messages.push(t`line ${line}${row === '' ? '' : `, ${formatLine(row)}`}: ${explainCode(code, message, row)}`);
@@ -82,10 +83,11 @@ export function explainSyntaxErrors(
   return messages;
 }
 
+/** The parser's message for "name:value" without a space, from which it also recovers. */
 const isMissingSpace = (message: string): boolean => message.startsWith('Implicit map keys need');
 
 function explainCode(code: ErrorCode, message: string, row: string): string {
-  // Copied from a web page; invisible in an editor.
+  // Unusual spaces come with text that was copied from a web page, and are invisible in an editor.
   if (/[\u00a0\u2000-\u200a\u202f\u3000]/.test(row))
     return t`the line contains a nonstandard space character; retype it`;
   if (row.startsWith('```')) return t`this is markup from the page you copied from; remove it`;
