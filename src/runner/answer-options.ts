@@ -24,9 +24,10 @@ const getValueName = ({ kind }: Question): string =>
   VALUE_NAMES[kind] ?? (MULTI_VALUE_KINDS.includes(kind) ? 'list' : 'text');
 
 /** "Which CA signs the certificates? self-signed, existing, vault (default self-signed)" */
-function formatQuestionHelp({ title, choices, default: preset, defaultHelp }: Question): string {
+function formatQuestionHelp({ title, choices, default: getDefault, defaultHelp }: Question): string {
   const choiceValues = choices?.({}).map(({ value }) => value) ?? [];
-  const byDefault = defaultHelp ?? preset({}, { takenNames: [] });
+  // Help is shown before any question is answered, hence the empty answers.
+  const byDefault = defaultHelp ?? getDefault({}, { takenNames: [] });
   const choiceList = choiceValues.length > 0 ? ` ${choiceValues.join(', ')}` : '';
   return `${title}${choiceList}${byDefault === '' ? '' : t` (default ${byDefault})`}`;
 }

@@ -4,7 +4,7 @@ import { checkNewPassphrase } from '../base/secrets/new-passphrase.ts';
 import type { Interaction } from '../plan/interaction.ts';
 
 /**
- * Asks twice for the passphrase of a new CA's key: nothing opens a key that was encrypted with a typing error.
+ * Asks twice for the passphrase of a new CA's key, because a typo would make the key unusable.
  * @returns undefined without an answer
  * @throws WizardError `bad-input`
  */

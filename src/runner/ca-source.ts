@@ -18,7 +18,7 @@ export interface CaAccess {
 
 /**
  * Runs `work` with the CA open. It connects only to the host that has the CA's files, if there is one.
- * @param reference the profile in suggested commands
+ * @param reference the profile's name or path, for suggested commands
  * @throws WizardError if the one host that may hold the CA's files cannot be reached, and errors of `work`
  */
 export async function withCaSource<T>(
@@ -28,11 +28,11 @@ export async function withCaSource<T>(
   work: (source: CaSource) => Promise<T>,
 ): Promise<T> {
   const hosts = profile.hosts.filter(({ name }) => name === profile.ca.existing?.host);
-  return withTransports(hosts, buildConnectOptions(io, interaction, signal, access), async (opened) => {
+  return withTransports(hosts, buildConnectOptions(io, interaction, signal, access), async (connections) => {
     const transports = new Map<string, Transport>();
-    for (const [name, each] of opened) {
-      if (each instanceof WizardError) throw each;
-      transports.set(name, each);
+    for (const [name, transportOrError] of connections) {
+      if (transportOrError instanceof WizardError) throw transportOrError;
+      transports.set(name, transportOrError);
     }
     const source = await createCaSource({
       profile,

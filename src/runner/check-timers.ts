@@ -8,8 +8,8 @@ import type { Transport } from '../hosts/transport.ts';
 import type { Profile } from '../profile/schema.ts';
 
 /**
- * In milliseconds. `interval`: between two readings. `retry`: the same while something is wrong. `first`: how long a
- * sample waits while there is no result yet, so that a host that is off does not delay it for long.
+ * In milliseconds. `interval`: between two readings of the hosts. `retry`: the same while something is wrong. `first`:
+ * how long a health sample waits for the first results, so that a host that is off does not delay it for long.
  */
 const LIMITS = { interval: 10 * 60_000, retry: 60_000, first: 4000 };
 
@@ -19,7 +19,7 @@ export async function readTimerResult(
   { result }: Pick<HostTimer, 'result'>,
   ...moreFiles: string[]
 ): Promise<string> {
-  // Every user may read it.
+  // Every user may read these files, so no sudo is needed.
   const { stdout } = await transport.exec('cat -- "$@" 2>/dev/null || true', {
     args: [result, ...moreFiles],
     label: t`read the last result of the host’s timer`,
@@ -37,7 +37,7 @@ interface TimerCheck {
   more?: string[];
   /** @returns why the job fails on a host */
   findFailure(result: string, now: number): string | undefined;
-  /** @returns when it last worked there, epoch milliseconds */
+  /** @returns when the job last succeeded on that host, in epoch milliseconds */
   findLast(result: string): number | undefined;
 }
 
@@ -48,7 +48,7 @@ export interface TimerReport {
   failures: ReadonlyMap<string, string>;
   /** When it last worked on any host, epoch milliseconds. */
   lastAt?: number;
-  /** Why no host could be asked. */
+  /** Set if no host could be read: the reason. */
   unknown?: string;
 }
 
@@ -72,19 +72,20 @@ export function createTimerCheck(
       lastProblem = asWizardError(thrown).message;
     }
   };
-  let isWell = true;
+  let isEveryHostFine = true;
   return async () => {
     const now = Date.now();
-    if (now - lastReadAt > (isWell ? limits.interval : limits.retry)) {
+    if (now - lastReadAt > (isEveryHostFine ? limits.interval : limits.retry)) {
       lastReadAt = now;
       const reading = Promise.all(hosts.map(({ name }) => read(name)));
-      if (results.size === 0) await unlessAborted(reading, AbortSignal.timeout(limits.first)).catch(() => undefined); // the next sample has the rest
+      // After the timeout the reading goes on in the background, and the next sample has its results.
+      if (results.size === 0) await unlessAborted(reading, AbortSignal.timeout(limits.first)).catch(() => undefined);
     }
     const failures = [...results].flatMap(([name, result]) => {
       const why = findFailure(result, now);
       return why === undefined ? [] : [[name, why] as const];
     });
-    isWell = failures.length === 0 && results.size === hosts.length;
+    isEveryHostFine = failures.length === 0 && results.size === hosts.length;
     const successTimes = [...results.values()].flatMap((result) => findLast(result) ?? []);
     return {
       results,

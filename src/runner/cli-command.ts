@@ -3,7 +3,7 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 import { parseDuration } from '../base/duration.ts';
 import type { CommandIo } from '../frontends/io.ts';
 
-/** @returns the exit code */
+/** The function that implements a command. @returns the exit code */
 type Work = (io: CommandIo, ...args: never[]) => Promise<number>;
 /** Runs a command's function with its arguments and options. */
 type Start = (work: Work, args: unknown[], command: Command) => Promise<void>;
@@ -54,6 +54,7 @@ export class CliCommand extends Command {
       .option('--key <file>', 'client key file; or set ETCDCTL_KEY');
   }
 
+  /** The options for logging in to hosts and for opening the CA. */
   accessOptions(): this {
     return this.option('--accept-new-host-keys', 'trust new SSH host keys; a changed key is still refused')
       .option('--sudo-password-file <file>', 'file with the sudo password; or set ETCD_WIZARD_SUDO_PASSWORD')
@@ -71,8 +72,8 @@ const collectValue = (value: string, before: string[]): string[] => [...before, 
 const parseSeconds =
   (minimum: number) =>
   (value: string): number => {
-    const number = parseDuration(value, 1);
-    if (number === undefined || number < minimum || number > 3600)
+    const seconds = parseDuration(value, 1);
+    if (seconds === undefined || seconds < minimum || seconds > 3600)
       throw new InvalidArgumentError(`expected seconds between ${minimum} and 3600`);
-    return number;
+    return seconds;
   };

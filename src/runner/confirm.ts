@@ -7,7 +7,7 @@ import type { CommandIo } from '../frontends/io.ts';
 
 type ConfirmIo = Pick<CommandIo, 'flags' | 'interactive' | 'stdin' | 'stderr' | 'signal' | 'environment'>;
 
-/** `--yes` forbids questions that it does not answer. */
+/** Whether prompts are allowed. With `--yes` they are not, even those that `--yes` does not answer. */
 export const canAsk = ({ interactive, flags }: CommandIo): boolean => interactive && !flags.json && !flags.yes;
 
 /** Asks the user unless `--yes` is given. @throws WizardError `no-terminal` without a terminal and without `--yes` */
@@ -28,7 +28,7 @@ export async function confirmAction(io: ConfirmIo, question: string): Promise<bo
   }
 }
 
-/** @returns 0 */
+/** Reports that the user declined. @returns the exit code for success */
 export function reportDeclined(io: Pick<CommandIo, 'out' | 'err' | 'flags'>): number {
   if (io.flags.json) io.out(formatJsonLine({ declined: true }));
   else io.err(t`Nothing was changed.`);

@@ -16,8 +16,9 @@ export interface AccessOptions {
 }
 
 /**
- * @param access flags; the app has none and prompts for unknown host keys
- * @param run lets the advice for a withheld host name a profile that is not saved
+ * @param access the command's flags; the app has none and prompts for unknown host keys
+ * @param run the run's profile, which may not be saved. It is named in the advice for a "withheld" host: one that is
+ *   not contacted, because a thief may have it
  */
 export const buildConnectOptions = (
   io: Pick<CommandIo, 'environment' | 'paths' | 'secrets' | 'stolen'>,
@@ -44,15 +45,15 @@ export const buildConnectOptions = (
 export async function withTransports<T>(
   hosts: readonly ConnectHost[],
   options: ConnectOptions,
-  work: (opened: ReadonlyMap<string, Transport | WizardError>) => Promise<T>,
+  work: (connections: ReadonlyMap<string, Transport | WizardError>) => Promise<T>,
 ): Promise<T> {
   // The import is lazy and conditional, because it loads an SSH client, which most diagnoses of endpoints do not need.
-  const opened =
+  const connections =
     hosts.length > 0 ? await (await import('../hosts/connect.ts')).openTransports(hosts, options) : new Map();
   try {
-    return await work(opened);
+    return await work(connections);
   } finally {
-    const all = [...opened.values()];
+    const all = [...connections.values()];
     await Promise.all(
       all.map((each) => (each instanceof WizardError ? undefined : each.close().catch(() => undefined))),
     );

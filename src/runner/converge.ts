@@ -1,4 +1,7 @@
-/** Runs {@link converge} over SSH for `replay`, `plan`, `new` and the app. */
+/**
+ * Sets up {@link converge}, the engine that makes the hosts match a profile, to run over SSH. Used by `replay`, `plan`,
+ * `new` and the app.
+ */
 
 import { hostname } from 'node:os';
 import { quote } from '../base/quote.ts';
@@ -35,15 +38,15 @@ export interface ConvergeRequest
     >,
     JobSecrets {
   profile: LoadedProfile;
-  /** As typed by the user. */
+  /** The profile's name or path, as the user typed it. */
   profileName: string;
   /** Applies the saved profile even if another computer has made newer changes. */
   undoNewer?: boolean | undefined;
   /** Started by a timer. */
   isUnattended?: boolean;
   /**
-   * A change of the stored profile, made when the plan is accepted, when an external CA has signed what the plan needs, or after
-   * the final verification.
+   * The operation's own change to the saved profile. `when` says when it is saved: once the plan is accepted, once an
+   * external CA has signed what the plan needs, or after the final verification.
    */
   edit?: { apply(file: ProfileFile): ProfileFile; when: 'planned' | 'signed' | 'verified' };
 }
@@ -72,6 +75,7 @@ export async function convergeOverSsh(
     ...(await prepare(wantedProfile)),
     prepare,
     operation,
+    // The versions of the profile that the engine compares, to tell pending edits from changes made on other computers.
     history: {
       wantedProfile,
       savedProfile: request.profile.stored && !request.undoNewer ? await readSaved(io, request) : undefined,
@@ -94,6 +98,7 @@ export async function convergeOverSsh(
     record: (decided) => saveResolvedSettings(io, request, decided),
     now: Date.now,
   };
+  // While the run lasts, a mark in the state folder tells other windows about it.
   const mark = { folder: state.folder, command: getResumeCommand(options) };
   return markRunning(mark, { ...interaction, acceptPlan }, (markingInteraction) =>
     converge({ ...options, interaction: markingInteraction }),
@@ -107,6 +112,7 @@ interface Context extends Required<Pick<ConvergeOptions, 'state' | 'operation' |
   connect: ReturnType<typeof buildConnectOptions>;
 }
 
+/** The options of a run that depend on its profile. The engine calls this again if it changes the profile. */
 async function prepareProfile(wanted: Profile, context: Context): Promise<ProfileOptions> {
   const { io, request, state, operation, jobs, connect } = context;
   const { interaction, emit, signal } = context.run;
@@ -151,13 +157,15 @@ async function prepareProfile(wanted: Profile, context: Context): Promise<Profil
   };
 }
 
+/** @param tried the hosts to leave out, because a connection was already attempted */
 async function connectHosts(profile: Profile, tried: readonly string[], context: Context) {
   const { request, state, operation, connect, run } = context;
   const { openTransports } = await import('../hosts/connect.ts');
   const { joining } = operation.allowed;
   const hostsBeforeMove = isMove(operation) ? request.profile.file.hosts : undefined;
   let members = withLastSeen(profile.hosts, await state.read(), hostsBeforeMove);
-  // The successor of a withheld host is another machine, so it must not be recognized by that host's address or key.
+  // A "withheld" host is not contacted, because a thief may have it. Its replacement is another machine, which must not
+  // be recognized by the old address or host key.
   if (joining !== undefined) {
     const withheld = (await connect.listWithheld()).map(({ name }) => name).filter((name) => joining.includes(name));
     members = members.map((host) => (withheld.includes(host.name) ? { ...host, lastSeen: undefined } : host));
@@ -182,7 +190,7 @@ async function findSaved(io: CommandIo, name: string): Promise<Profile | undefin
   return loaded?.stored ? loaded.profile : undefined;
 }
 
-/** The host that joins, if the profile's file does not have it yet. */
+/** The host that joins, as "name=address dnsName…", if the profile's file does not have it yet. */
 function findNewHost({ profile: { profile, file }, operation }: ConvergeRequest): string | undefined {
   const host = profile.hosts.find(({ name }) => operation?.allowed.joining?.includes(name));
   if (host === undefined || file.hosts.some(({ name }) => name === host.name)) return undefined;
@@ -196,10 +204,10 @@ function findNewHost({ profile: { profile, file }, operation }: ConvergeRequest)
 async function saveResolvedSettings(
   io: CommandIo,
   { profile, edit }: ConvergeRequest,
-  { token, caFingerprint, archives, verified, waits }: Parameters<ConvergeOptions['record']>[0],
+  { token, caFingerprint, archives, verified, waits: waitsForSignatures }: Parameters<ConvergeOptions['record']>[0],
 ): Promise<void> {
   await new ProfileStore(io.paths.config).record(profile, (stored) => {
-    const isReached = { planned: true, signed: !waits, verified };
+    const isReached = { planned: true, signed: !waitsForSignatures, verified };
     const file = edit && isReached[edit.when] ? edit.apply(stored) : stored;
     return {
       ...file,
@@ -213,14 +221,15 @@ async function saveResolvedSettings(
   });
 }
 
-const addChecksums = (entries: Entries, decided: Decided): Entries =>
+/** Adds the checksum that the run found to each archive that has none in the profile. */
+const addChecksums = (entries: ArchiveEntries, resolved: ResolvedArchives): ArchiveEntries =>
   entries.map((entry) => {
-    const archive = decided?.[entry.arch];
+    const archive = resolved?.[entry.arch];
     const lacksChecksum = entry.sha256 === undefined && archive?.source === getArchiveSource(entry);
     return lacksChecksum ? { ...entry, sha256: archive.sha256 } : entry;
   });
-type Entries = NonNullable<NonNullable<ProfileFile['etcd']>['archives']>;
-type Decided = Parameters<ConvergeOptions['record']>[0]['archives'];
+type ArchiveEntries = NonNullable<NonNullable<ProfileFile['etcd']>['archives']>;
+type ResolvedArchives = Parameters<ConvergeOptions['record']>[0]['archives'];
 
 /** Reads secrets from the files that flags name. Flags never hold secrets themselves. */
 export async function loadSecretFiles(io: CommandIo, access: AccessOptions): Promise<CommandIo> {

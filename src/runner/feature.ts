@@ -20,20 +20,23 @@ export interface Feature {
   menu?: readonly MenuItem[];
   /** What the app's screens can start. */
   operations?: { [Kind in AppOperationKind]?: OperationHandler<OperationOf<Kind>> };
-  /** The kinds of entries that its unfinished operations leave in the journal. */
+  /** The kinds of entries that its operations leave in the journal, the record of unfinished operations. */
   journal?: JournalKinds;
-  /** What it has the hosts do on a timer. Every plan includes it. */
+  /** Loads the job that this feature runs on the hosts' timers. Every plan includes it. */
   loadJob?(): Promise<HostJob>;
-  /** Undefined if no client has installed files. Only one feature has this. */
+  /** Creates the updater of clients' installed files, if there are any. Only one feature has this. */
   createClientUpdater?: FeatureHooks['createClientUpdater'];
   /** Its part of a saved cluster's health report; undefined if it has none for this profile. */
   createHealthCheck?(access: HealthAccess): Promise<FeatureCheck | FeatureCheck[] | undefined>;
 }
 
 export interface MenuItem extends ClusterAction {
-  /** Its number in the plain-text menu. Piped answers choose by it, so it never changes; a new entry takes the next one. */
+  /**
+   * Its number in the plain-text menu. Scripts choose entries by it, so it never changes; a new entry takes the next
+   * one.
+   */
   position: number;
-  /** What it does in the plain-text menu. @param name of the cluster */
+  /** What it does in the plain-text menu. @param name the cluster's name */
   plain(tools: MenuTools, name: string): MenuWork;
 }
 

@@ -10,24 +10,25 @@ import type { CertificateInfo } from '../pki/types.ts';
 import { expandHome } from '../state/paths.ts';
 import type { CaFile, FoundCa } from '../wizard/types.ts';
 
-const CERTIFICATE = '/etc/kubernetes/pki/etcd/ca.crt';
-const KEY = '/etc/kubernetes/pki/etcd/ca.key';
+const KUBEADM_CA_CERTIFICATE = '/etc/kubernetes/pki/etcd/ca.crt';
+const KUBEADM_CA_KEY = '/etc/kubernetes/pki/etcd/ca.key';
 /** Certificate files are smaller. Guards against a device or disk image named by mistake. */
 const MAX_BYTES = 1024 * 1024;
 
-export const CA_FACTS = { files: [CERTIFICATE], secrets: [KEY] };
+/** The files to ask a host about. Of a "secret", the content is not read. */
+export const CA_FACTS = { files: [KUBEADM_CA_CERTIFICATE], secrets: [KUBEADM_CA_KEY] };
 
 /** Undefined if the file is missing or not a CA certificate. */
 export async function findCaInFacts(files: HostFacts['files']): Promise<FoundCa | undefined> {
-  const content = files[CERTIFICATE]?.content;
+  const content = files[KUBEADM_CA_CERTIFICATE]?.content;
   if (content === undefined) return undefined;
-  return describeCa(Buffer.from(content), files[KEY] !== undefined);
+  return describeCa(Buffer.from(content), files[KUBEADM_CA_KEY] !== undefined);
 }
 
 /** Undefined if it is missing or not readable. */
 export async function findLocalCa(): Promise<FoundCa | undefined> {
-  const content = await readIfReadable(CERTIFICATE);
-  return content === undefined ? undefined : describeCa(content, existsSync(KEY));
+  const content = await readIfReadable(KUBEADM_CA_CERTIFICATE);
+  return content === undefined ? undefined : describeCa(content, existsSync(KUBEADM_CA_KEY));
 }
 
 async function describeCa(content: Buffer, hasKey: boolean): Promise<FoundCa | undefined> {
@@ -36,12 +37,15 @@ async function describeCa(content: Buffer, hasKey: boolean): Promise<FoundCa | u
   return {
     name: info.commonName ?? info.subject,
     fingerprint: info.fingerprint,
-    certFile: CERTIFICATE,
-    ...(hasKey && { keyFile: KEY }),
+    certFile: KUBEADM_CA_CERTIFICATE,
+    ...(hasKey && { keyFile: KUBEADM_CA_KEY }),
   };
 }
 
-/** Facts about a CA certificate that decide the wizard's next questions. Undefined if unreadable; the later check reports why. */
+/**
+ * Facts about a CA certificate that decide the wizard's next questions. Returns 'key' if the file has only a private
+ * key. Returns undefined if it is unreadable; the wizard's later check of the CA reports why.
+ */
 export async function inspectCaFile(
   io: Pick<CommandIo, 'environment'> & { secrets?: Pick<CommandIo['secrets'], 'caPassphrase'> },
   file: string,
@@ -50,6 +54,7 @@ export async function inspectCaFile(
   const content = await readIfReadable(expand(file));
   const { info, holdsKey, isLocked } =
     content === undefined ? {} : await readCertificateFile(content, io.secrets?.caPassphrase);
+  // The content is unknown, so assume the most permissive case. `mayHaveBelow`: the CA may sign an intermediate CA.
   if (isLocked)
     return {
       name: t`a password-protected PKCS#12 file`,
@@ -91,7 +96,7 @@ interface CertificateFile {
   isLocked?: boolean;
 }
 
-/** Accepts any format that the later check accepts. */
+/** Accepts every format that the wizard's later check of the CA accepts. */
 async function readCertificateFile(content: Buffer, password?: string): Promise<CertificateFile> {
   try {
     const [{ readPkiFile }, { parseCertificate }, { findLowestCa }] = await Promise.all([
@@ -101,12 +106,15 @@ async function readCertificateFile(content: Buffer, password?: string): Promise<
     ]);
     const { certificates, keys, pkcs12Files } = readPkiFile(content);
     const [container] = pkcs12Files;
-    const opened =
+    // Tries the empty password first.
+    const pkcs12Contents =
       container && ((await openContainer(container, '')) ?? (password && (await openContainer(container, password))));
-    if (container !== undefined && !opened) return { isLocked: true };
+    if (container !== undefined && !pkcs12Contents) return { isLocked: true };
     return {
-      info: findLowestCa([...certificates, ...(opened ? opened.certificates : [])].map(parseCertificate))?.info,
-      holdsKey: keys.length + (opened ? opened.keys.length : 0) > 0,
+      info: findLowestCa(
+        [...certificates, ...(pkcs12Contents ? pkcs12Contents.certificates : [])].map(parseCertificate),
+      )?.info,
+      holdsKey: keys.length + (pkcs12Contents ? pkcs12Contents.keys.length : 0) > 0,
     };
   } catch {
     // Not a certificate file: the later check reports it.

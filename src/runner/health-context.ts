@@ -1,4 +1,7 @@
-/** What this computer adds to the samples of a saved cluster. `health` and the doctor both take their warnings from it. */
+/**
+ * What this computer's records add to the health checks of a saved cluster. `health` and the doctor both take their
+ * warnings from it.
+ */
 
 import { nameProgram } from '../base/program-name.ts';
 import { listMembers } from '../etcd/members.ts';
@@ -24,8 +27,8 @@ export async function loadHealthContext(io: CommandIo, cluster: Cluster): Promis
     return certificate && profile.hosts.some(({ name }) => name === member) ? [{ member, use, certificate }] : [];
   });
   // The members are checked even if this computer's records are damaged.
-  const known = await state.read().catch(() => undefined);
-  const target = { profile, profileArg, packageOnlyHosts: known?.resolved?.packageOnlyHosts };
+  const controllerState = await state.read().catch(() => undefined);
+  const target = { profile, profileArg, packageOnlyHosts: controllerState?.resolved?.packageOnlyHosts };
   return {
     expected: listMembers(profile),
     recorded: recordedCertificates,
@@ -40,11 +43,15 @@ export async function loadHealthContext(io: CommandIo, cluster: Cluster): Promis
   };
 }
 
+/**
+ * Reads what may need the user's attention: unfinished operations, unapplied edits and an outdated recovery kit
+ * ("pack").
+ */
 async function readRecords(io: CommandIo, { state, profile, profileArg }: Cluster) {
   const outdatedPack = await describeOutdatedPack(state, profile, profileArg);
   const { unfinished, running, waitingRotation } = await readProgress(state, profileArg, io.features?.journalKinds);
   const { fields } = await readUnappliedEdits(profile, state);
-  // An unfinished operation explains the difference.
+  // While an operation is unfinished, the profile is expected to differ from the hosts.
   const isExplained = unfinished.length > 0 || running !== undefined;
   const records = {
     unfinished,
@@ -59,7 +66,10 @@ async function readRecords(io: CommandIo, { state, profile, profileArg }: Cluste
   return { ...records, warnings: [remark], outdatedPack: { kind: outdatedPack.kind, remark } };
 }
 
-/** Only a run in another window changes these files, and reading them with each sample takes longer than the sample’s own work. */
+/**
+ * How long the records are cached. Only a run in another window changes them, and reading them takes longer than a
+ * health sample.
+ */
 const READ_AGAIN_MS = 5000;
 
 function throttle<T>(read: () => Promise<T>): () => Promise<T> {

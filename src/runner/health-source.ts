@@ -17,24 +17,24 @@ import { loadHealthContext } from './health-context.ts';
 import { SshTunnels } from './ssh-tunnels.ts';
 
 /**
- * Changes to these files do not reopen the source: sampling writes the first two itself, and a run touches its mark
- * every few seconds.
+ * Changes to these files do not reopen the health source: it writes the first two itself, and a run touches its
+ * "running-" file every few seconds.
  */
 const FREQUENTLY_WRITTEN_FILES = /(?:last-healthy|database-sizes|running-)[^/\\]*$/;
 
 /**
  * Follows changes to the profile and to the cluster's state on this computer.
  * @param reference a saved name or a path
- * @throws WizardError `not-looked` without a usable client certificate on this machine, and those of `openProfile`
+ * @throws WizardError `not-looked` (the cluster was not checked) without a usable client certificate on this machine, and those of `openProfile`
  */
 export async function openProfileHealth(io: CommandIo, reference: string): Promise<HealthSource> {
   let loaded = await openProfile(io, reference);
-  let isFirst = true;
+  let isFirstOpen = true;
   const tunnels = new SshTunnels(io, loaded.profile);
   return followFiles({
     async open() {
-      if (!isFirst) loaded = await openProfile(io, reference);
-      isFirst = false;
+      if (!isFirstOpen) loaded = await openProfile(io, reference);
+      isFirstOpen = false;
       return openOnce(io, loaded.profile, quote(reference), tunnels);
     },
     async listFiles() {
@@ -94,7 +94,10 @@ async function openOnce(
 
 const ENDPOINT_FIELDS = /^(?:addressing|etcd\.clientPort|hosts\..+\.(?:address|clientPort|dnsNames))$/;
 
-/** If the profile has a pending edit of the endpoints, members that seem down may only be asked at the wrong place. */
+/**
+ * If the profile has an unapplied edit of the endpoints, members that seem down may just be listening at the old ones.
+ * This adds a warning, and reports "unknown" if none answers.
+ */
 function doubtEditedEndpoints(health: ClusterHealth): ClusterHealth {
   const { members, unappliedEdits = [], total } = health;
   const fields = unappliedEdits.filter((field) => ENDPOINT_FIELDS.test(field));
@@ -106,7 +109,10 @@ function doubtEditedEndpoints(health: ClusterHealth): ClusterHealth {
   return { ...health, remarks, state: 'unknown', quorum };
 }
 
-/** A member that this computer cannot reach may be up, if only SSH could have shown it. */
+/**
+ * Warnings for unreachable members whose SSH login was refused. Such a member may be up: only the tunnel could have
+ * shown it.
+ */
 function describeRefusals({ members }: ClusterHealth, tunnels: SshTunnels): string[] {
   return members.flatMap(({ name, sample }) => {
     const refusal = sample.reachable ? undefined : tunnels.getRefusal(name);

@@ -13,7 +13,7 @@ import { buildConnectOptions } from './connect-options.ts';
 
 /** The host's script ends by itself after a day, in case the connection is lost without notice. */
 const MAX_SECONDS = 86_400;
-/** A view that says "live" has to notice a pulled cable within seconds. */
+/** The dashboard labels the log "live", so it has to notice a lost connection within seconds. */
 const KEEPALIVE_MS = 2000;
 
 /** @throws WizardError `remote` if no log is readable, `interrupted` when the signal aborts, and those of a login */
@@ -28,6 +28,7 @@ export async function followMemberLog(io: CommandIo, profile: Profile, request: 
   });
   try {
     const { clientUrl, peerUrl } = member;
+    // `gaps` lists what could not be collected.
     const { logs = [], gaps } = await gatherHost(transport, { name, clientUrl, peerUrl }, { signal });
     let isReadable = false;
     const markReadable = () => {

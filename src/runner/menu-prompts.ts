@@ -21,19 +21,20 @@ export async function chooseOrType(
 export async function saveWithPrompts(
   prompter: Prompter,
   label: string,
-  preset: string,
+  defaultPath: string,
   write: (place: string, replace: boolean) => Promise<SaveResult>,
 ): Promise<void> {
-  const typed = await prompter.text(t`${label} [${preset}], < to go back> `);
+  const typed = await prompter.text(t`${label} [${defaultPath}], < to go back> `);
   if (typed === BACK) return;
-  let saved = await write(typed || preset, false);
+  let saved = await write(typed || defaultPath, false);
   if ('existing' in saved) {
     if (!(await prompter.confirm(t`${saved.existing} already exists with different content. Replace it?`, false)))
       return;
-    saved = await write(typed || preset, true);
+    saved = await write(typed || defaultPath, true);
   }
   if ('existing' in saved) return;
   prompter.print(t`Written:`, ...saved.files.map((file) => `  ${file}`));
+  // Indented lines are commands, which must not be wrapped.
   for (const note of saved.notes ?? []) (note.startsWith('  ') ? prompter.print : prompter.printText)(note);
   if (saved.testCommand !== undefined) prompter.print(t`Try it:`, `  ${saved.testCommand}`);
 }

@@ -24,21 +24,21 @@ export function defineOperation<Options>(load: () => Promise<OperationModule<Opt
     return buildRequest(io, await openProfile(io, reference), reference, options);
   }
 
-  async function buildFromFlags(given: CommandIo, reference: string, flags: Flags<Options>) {
-    const io = await (await import('./converge.ts')).loadSecretFiles(given, flags);
+  async function buildFromFlags(originalIo: CommandIo, reference: string, flags: Flags<Options>) {
+    const io = await (await import('./converge.ts')).loadSecretFiles(originalIo, flags);
     return { io, request: await build(io, reference, flags) };
   }
 
   return {
     build,
     /** For commands and plain-text menus. With `dryRun` it only shows the plan. @returns the exit code */
-    async run(given: CommandIo, reference: string, flags: Flags<Options>): Promise<number> {
-      const { io, request } = await buildFromFlags(given, reference, flags);
+    async run(originalIo: CommandIo, reference: string, flags: Flags<Options>): Promise<number> {
+      const { io, request } = await buildFromFlags(originalIo, reference, flags);
       return (await import('./run.ts')).runRequest(io, request, flags);
     },
-    /** Like `run`, for commands that continue afterwards. */
-    async perform(given: CommandIo, reference: string, flags: Flags<Options>): Promise<RunEnd> {
-      const { io, request } = await buildFromFlags(given, reference, flags);
+    /** Like `run`, but returns how the run ended, for commands that continue afterwards. */
+    async perform(originalIo: CommandIo, reference: string, flags: Flags<Options>): Promise<RunEnd> {
+      const { io, request } = await buildFromFlags(originalIo, reference, flags);
       return (await import('./run.ts')).performRequest(io, request, flags);
     },
     /** For the app, whose run screen provides the events and prompts. */

@@ -13,11 +13,12 @@ import type { ProfileFile } from '../profile/schema.ts';
 import { ClusterState } from '../state/cluster.ts';
 import { withCaSource } from './ca-source.ts';
 
+/** The order of findings by severity, and the state with which each severity is shown. */
 const RANK = { stop: 0, warn: 1, note: 2 } as const;
 const STATES = { stop: 'failed', warn: 'warn', note: 'note' } as const;
 
 /**
- * @param reference the profile in suggested commands; default: the name under which it will be saved
+ * @param reference the profile's name or path in suggested commands; default: the name under which it will be saved
  * @param evaluate adds the caller's own findings
  * @throws WizardError `bad-profile`, or the error that stopped the check
  */
@@ -53,7 +54,7 @@ export async function probeAuthority(
       return toProbe({ ...facts, findings: [...facts.findings, ...callerFindings] });
     });
   } catch (thrown) {
-    // Skipping the prompt is not an error.
+    // A skipped secret prompt surfaces as the error `no-terminal`. It only cancels the check.
     if (!wasPromptSkipped || asWizardError(thrown).code !== 'no-terminal') throw thrown;
     const text = t`Check canceled because a secret was not entered. You can check again or continue.`;
     return { lines: [{ state: 'warn', text, next: [] }] };

@@ -1,11 +1,11 @@
-/** For operations that change a profile. */
+/** Errors and validation that the operations which change a profile share. */
 import { WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
 import { parseProfile } from '../profile/parse.ts';
 import type { Profile, ProfileFile } from '../profile/schema.ts';
 import type { LoadedProfile } from '../profile/store.ts';
 
-/** @param next how the user makes the change */
+/** The error for a profile given by path, which the wizard never rewrites. @param next how the user makes the change */
 export const createOwnFileError = ({ path }: LoadedProfile, next: string[]): WizardError =>
   new WizardError('bad-input', t`${path} is your own file, so the wizard does not change it.`, {
     why: t`Only saved profiles are rewritten.`,

@@ -34,10 +34,11 @@ export async function startRequest(
 ): Promise<RunEnd> {
   const converge: Converge = async (actualRequest, actualRun) => {
     const result = await convergeOverSsh(io, actualRequest, access, withTypedFlags(io, actualRun));
-    return actualRequest.operation?.journal?.kind === 'renewal' ? withCaEnd(result) : result;
+    return actualRequest.operation?.journal?.kind === 'renewal' ? withCaExpiryWarning(result) : result;
   };
   const end = await (request.around?.(converge, run) ?? converge(request, run));
-  const advice = end.outcome === 'healthy' ? await adviseNewPack(io, request) : undefined;
+  const advice = end.outcome === 'healthy' ? await adviseNewRecoveryKit(io, request) : undefined;
+  // A summary with "--with-state" already has the command that saves a recovery kit.
   if (advice === undefined || end.summary.some((line) => line.includes(' --with-state'))) return end;
   const { text, command } = advice;
   return { ...end, summary: [...end.summary, '', text, `  ${command}`] };
@@ -60,16 +61,17 @@ function withTypedFlags({ completeRetry }: CommandIo, run: RunContext): RunConte
 }
 
 /**
- * Repeats in a renewal's summary that the CA expires soon. "Certificates renewed" alone would suggest their whole
- * lifetime.
+ * Repeats in a renewal's summary that the CA expires soon. Otherwise the user would assume that the new certificates
+ * have their full lifetime.
  */
-function withCaEnd(result: ConvergeResult): ConvergeResult {
+function withCaExpiryWarning(result: ConvergeResult): ConvergeResult {
   const finding = result.plan.findings.find(({ id }) => id === 'ca-ends-early');
   if (finding === undefined || result.outcome !== 'healthy') return result;
   return { ...result, summary: [...result.summary, '', finding.what, ...finding.remedy] };
 }
 
-async function adviseNewPack(
+/** Advice to save a new recovery kit (a "pack") if the last one is outdated now. */
+async function adviseNewRecoveryKit(
   io: CommandIo,
   { profile, profileName, operation }: OperationRequest,
 ): Promise<{ text: string; command: string } | undefined> {
@@ -78,7 +80,7 @@ async function adviseNewPack(
   // The run may have changed the stored profile.
   if (await readLastPack(state))
     return describeOutdatedPack(state, (await openProfile(io, profileName)).profile, profileArg);
-  // Earlier versions kept no record of their packs.
+  // Earlier versions did not record their kits, so the user may have one, which a revocation makes outdated.
   return operation?.journal?.kind === 'revocation'
     ? { text: t`If you keep a recovery kit, save a new one:`, command: formatKitCommand(profileArg) }
     : undefined;
@@ -98,7 +100,11 @@ export async function runRequest(
   return skipped ? EXIT.partly : EXIT.ok;
 }
 
-/** @param io with the secrets of files that flags name @returns 0 nothing to do, 2 changes */
+/**
+ * Shows the plan without applying it.
+ * @param io must already have the secrets from the files that flags name
+ * @returns the exit code: 0 if there is nothing to do, 2 if there are changes
+ */
 export async function planRequest(
   io: CommandIo,
   request: ConvergeRequest,
@@ -126,7 +132,10 @@ export async function planRequest(
     // A diff is printed as it is, so that the lines of files are not wrapped.
     else if (lastPlan) io.out(formatPlan(lastPlan, options).join('\n'), options.diff ? 'as-is' : undefined);
   }
-  const isDone = lastPlan === undefined || (lastPlan.actions.length === 0 && !lastPlan.waiting && !lastPlan.skipped);
-  const isMet = lastPlan === undefined || request.operation !== undefined || listUnmet(lastPlan).length === 0;
-  return isDone && isMet ? EXIT.ok : EXIT.changes;
+  const hasNothingToDo =
+    lastPlan === undefined || (lastPlan.actions.length === 0 && !lastPlan.waiting && !lastPlan.skipped);
+  // Settings that a plan cannot apply count only in a replay, which has no `operation`.
+  const hasNoUnmetSettings =
+    lastPlan === undefined || request.operation !== undefined || listUnmet(lastPlan).length === 0;
+  return hasNothingToDo && hasNoUnmetSettings ? EXIT.ok : EXIT.changes;
 }

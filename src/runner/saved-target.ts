@@ -15,8 +15,9 @@ export interface NamedTarget extends ClusterTarget {
 }
 
 /**
- * The members of a profile, asked with this machine's client certificate, through SSH where there is no direct route.
- * @param reference the profile as the user typed it
+ * Runs `work` with access to a profile's members: with this computer's client certificate, and through SSH where there
+ * is no direct route.
+ * @param reference the profile's name or path, as the user typed it
  * @throws WizardError `state` without a client certificate
  */
 export async function withSavedTarget<T>(

@@ -9,8 +9,8 @@ import type { Profile } from '../profile/schema.ts';
 import { buildConnectOptions } from './connect-options.ts';
 
 /**
- * Only these failures are retried. Any other has reached sshd, which penalizes an address for each failed login until
- * it blocks the user's own.
+ * Only these failures are retried. Any other has reached sshd, which counts failed logins per address and would in the
+ * end block the user's own logins, too.
  */
 const RETRIED: readonly ErrorCode[] = ['connect', 'timeout', 'interrupted'];
 
@@ -18,6 +18,7 @@ interface Tunnel {
   /** The host's entry in the profile, as JSON. */
   host: string;
   transport: Promise<Transport>;
+  /** The login's error, if it is of a kind that is not retried. */
   refusal?: WizardError;
 }
 
@@ -37,13 +38,16 @@ export class SshTunnels {
     return async () => (await this.open(name)).dial(address, port);
   }
 
-  /** One connection for each host, until `close`. A refused login is not repeated. @param name of the member */
+  /**
+   * Opens one connection for each host and keeps it until `close`. A refused login is not repeated. @param name the
+   * member's name
+   */
   async open(name: string): Promise<Transport> {
-    const known = this.#tunnels.get(name) ?? this.#connect(name);
-    const transport = await known.transport;
+    const tunnel = this.#tunnels.get(name) ?? this.#connect(name);
+    const transport = await tunnel.transport;
     if (!transport.isClosed || this.#isClosed) return transport;
-    // The host has rebooted.
-    if (this.#tunnels.get(name) === known) this.#tunnels.delete(name);
+    // The connection was lost, as after a reboot. Reconnect, unless a concurrent call already has.
+    if (this.#tunnels.get(name) === tunnel) this.#tunnels.delete(name);
     return (this.#tunnels.get(name) ?? this.#connect(name)).transport;
   }
 
@@ -77,6 +81,7 @@ export class SshTunnels {
   #connect(name: string): Tunnel {
     const host = this.#findHost(name);
     if (host === undefined) throw new RangeError(`no host ${name}`);
+    // Every prompt is declined.
     const questions = { acceptHostKey: async () => false, secret: async () => undefined };
     const transport = import('../hosts/connect.ts').then(({ openTransport }) =>
       openTransport(host, buildConnectOptions(this.#io, questions, this.#io.signal)),

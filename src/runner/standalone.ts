@@ -23,16 +23,17 @@ export const createEmptyPlan = (cluster: string): Plan => ({
 
 /** @returns the exit code: 0, or with `--dry-run` 2 if the plan has changes */
 export async function runStandalone<Options extends AccessOptions & { dryRun?: boolean }>(
-  given: CommandIo,
+  originalIo: CommandIo,
   name: string,
   options: Options,
   start: (io: CommandIo, name: string, options: Options, run: RunContext) => Promise<RunEnd>,
 ): Promise<number> {
-  const io = await loadSecretFiles(given, options);
+  const io = await loadSecretFiles(originalIo, options);
   if (!options.dryRun) {
     await runWithFrontend(io, name, (run) => start(io, name, options, run));
     return EXIT.ok;
   }
+  // A dry run prints the plan and declines it.
   const { outcome } = await start(io, name, options, {
     interaction: { ...(await createInteraction(io)), acceptPlan: async () => false },
     signal: io.signal,
@@ -44,7 +45,10 @@ export async function runStandalone<Options extends AccessOptions & { dryRun?: b
   return outcome === 'declined' ? EXIT.changes : EXIT.ok;
 }
 
-/** @param work gets the members that were reached @throws the first host's error if there is none */
+/**
+ * Runs `work` with connections to the members that can be reached. A withheld host, which a thief may have, gets a note.
+ * @throws the first host's error if no member can be reached
+ */
 export const withMembers = <T>(
   { hosts }: Profile,
   connect: ConnectOptions,

@@ -1,6 +1,6 @@
 /**
- * Keeps the user's flags for password and credential files in the commands that a failed operation suggests for a
- * retry. The errors and blocked plans of operations pass here; `base/retry.ts` keeps the other flags.
+ * When a failed operation suggests a command for a retry, adds the flags for password and credential files that the
+ * user had typed. `base/retry.ts` keeps the other flags.
  */
 
 import type { Command } from 'commander';
@@ -15,25 +15,27 @@ import { formatOwnCommand } from '../base/retry.ts';
  */
 const FILE_FLAG = /^--(?:[a-z0-9-]*(?:password|passphrase)-file|vault-credentials)$/;
 
-const listNames = (command: Command): string[] =>
-  command.parent ? [...listNames(command.parent), command.name()] : [];
+/** The names of a subcommand and its parents, such as ["member", "add"]. */
+const listCommandPath = (command: Command): string[] =>
+  command.parent ? [...listCommandPath(command.parent), command.name()] : [];
 
-/** @returns a function that completes a line if it is the same command for the same profile */
+/** @returns a function that adds those flags to a line if it is the same command for the same profile */
 export function createRetryCompleter(command: Command): (line: string) => string {
-  const start = nameProgram(`${formatOwnCommand([...listNames(command), ...command.args.slice(0, 1)])} `);
+  const commandPrefix = nameProgram(`${formatOwnCommand([...listCommandPath(command), ...command.args.slice(0, 1)])} `);
   const flags = command.options.flatMap((option) => {
     const { long = '' } = option;
     const value: unknown = command.getOptionValue(option.attributeName());
-    // A shell's <(…) can be read only once.
+    // Standard input and a shell's <(…) can be read only once, so they are not repeated.
     const isFile = typeof value === 'string' && !/^\/(?:dev\/(?:fd\/|stdin)|proc\/)/.test(value);
     return FILE_FLAG.test(long) && isFile ? [[long, value]] : [];
   });
   return (line) => {
-    if (!nameProgram(`${line} `).startsWith(start)) return line;
+    if (!nameProgram(`${line} `).startsWith(commandPrefix)) return line;
     return [line, ...flags.filter(([flag]) => !line.includes(` ${flag} `)).map(quoteAll)].join(' ');
   };
 }
 
+/** Applies `complete` to the commands that an error suggests. */
 export function completeError(thrown: unknown, complete: (line: string) => string): unknown {
   if (!(thrown instanceof WizardError) || thrown.next.every((line) => complete(line) === line)) return thrown;
   const { next, shortcuts, partial, cause } = thrown;

@@ -13,6 +13,7 @@ import { listClusters, readWithheld, saveHostFile, type WithheldRecord } from '.
 
 type WithheldIo = Pick<CommandIo, 'paths' | 'stolen'>;
 
+/** The profile of the current run, which may not be a saved one. */
 export interface ProfileAtHand {
   profile: LoadedProfile;
   /** As typed by the user. */
@@ -31,6 +32,7 @@ export async function listWithheldHosts(io: WithheldIo, run?: ProfileAtHand): Pr
     return records.map((record) => describeRecord(record, ownRun?.profileName));
   });
   const recorded = (await Promise.all(lists)).flat();
+  // `io.stolen` is a host that the user reports in this very run, and that is not recorded yet.
   if (io.stolen === undefined) return recorded;
   const { cluster, host, profileName } = io.stolen;
   return [...recorded, describeRecord({ cluster, host, isSaved: true, isMember: true }, profileName)];
@@ -48,15 +50,15 @@ function describeRecord(record: WithheldRecord, profileName: string | undefined)
     t`If it was stolen, remove it:`,
     `etcd-wizard member remove ${profileArg} ${host.name}`,
     t`If it is yours, run this in a terminal, without --yes:`,
-    // Without --plain, the app would show a key for its own doctor, which lets no host back in.
+    // Without --plain the app would open, and its doctor cannot readmit a withheld host.
     `etcd-wizard doctor ${profileArg} --fix --plain`,
   ];
   return { ...host, isMember, why, next };
 }
 
 /**
- * Call it as soon as a plan is accepted. Records the host that the user has called stolen, and the addresses of withheld hosts
- * that are not among the members afterward.
+ * Records the host that the user has reported stolen. Withheld members are recorded by name; one that is no longer a
+ * member afterward gets a file with its address. Call this as soon as a plan is accepted.
  * @param joining new members, which may take the names of withheld ones
  */
 export async function recordWithheld(
@@ -67,6 +69,7 @@ export async function recordWithheld(
 ): Promise<void> {
   const staysMember = (name: string) => !joining?.includes(name) && profile.hosts.some((host) => host.name === name);
   const records = await readWithheld(io.paths, profile.name);
+  // Hosts that already have such a file need nothing more.
   const hosts = records.filter(({ file }) => file === undefined).map(({ host }) => host);
   if (io.stolen) hosts.push(io.stolen.host);
   if (hosts.length === 0) return;

@@ -26,7 +26,7 @@ export const createWizardLookups = (io: CommandIo): Lookups => ({
   readHostFile: async (path) => (await import('./host-file.ts')).readHostFile(path, io.environment.HOME || undefined),
   async resolveNames(names) {
     const { resolveHostAddresses } = await import('../hosts/resolve.ts');
-    const found = names.map(async (name) => [name.toLowerCase(), await resolveHostAddresses(name)] as const);
-    return Object.fromEntries(await Promise.all(found));
+    const lookups = names.map(async (name) => [name.toLowerCase(), await resolveHostAddresses(name)] as const);
+    return Object.fromEntries(await Promise.all(lookups));
   },
 });
