@@ -1,4 +1,7 @@
-/** A member of `try`: a process of the current user that reads systemd's environment file, but has no service. */
+/**
+ * A member of the local cluster of `etcd-wizard try`. It is a process of the current user without a service, configured
+ * by an environment file as under systemd.
+ */
 
 import { posix } from 'node:path';
 import { t } from '../base/language.ts';
@@ -15,7 +18,7 @@ export const EMBEDDED: Runtime = {
   listPostWriteCommands: () => [],
   buildPostWriteScript: () => undefined,
 
-  // The file of flags is empty: only injected faults put any there.
+  // `unitFile` is the file of command-line flags here. It is empty unless a practice fault has put flags there.
   renderFiles: ({ cluster, settings, environment }, { layout: { confFile, conf, unitFile, unit } }) => [
     { path: confFile, text: renderEnvironmentFile(cluster, settings, environment), owned: conf },
     ...(unitFile && unit ? [{ path: unitFile, text: '', owned: unit }] : []),

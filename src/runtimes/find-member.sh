@@ -1,4 +1,5 @@
-## Prints the ID of our member's process: the etcd that has one of the lines of $argument among its arguments.
+## Prints the process ID of our member: the etcd with an argument that equals any line of $argument, which the calling
+## script sets.
 member() {
   for dir in /proc/[0-9]*; do
     { read -r comm <"$dir/comm"; } 2>/dev/null || continue

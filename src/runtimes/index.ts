@@ -17,7 +17,10 @@ const RUNTIMES: Record<RuntimeName, HostRuntime> = { systemd: SYSTEMD, openrc: O
 export const getRuntime = ({ kind }: Pick<Layout, 'kind'>): Runtime =>
   kind === 'embedded' ? EMBEDDED : RUNTIMES[kind];
 
-/** The profile's runtime, else the host's init system. A host with an unknown one is planned as systemd, and preflight stops there. */
+/**
+ * The profile's runtime, else that of the host's init system. An unknown init system is planned as systemd, and a
+ * preflight check then stops the run.
+ */
 export function selectRuntime(profile: Profile, init?: InitSystem): HostRuntime {
   if (usesStaticPods(profile)) return STATIC_POD;
   if (profile.runtime !== 'auto') return RUNTIMES[profile.runtime];
@@ -31,14 +34,18 @@ export function getLayout(
   embedded?: Embedded,
 ): Layout {
   if (embedded) return buildEmbeddedLayout(profile, posix.join(embedded.root, host.name));
-  const own = profile.hosts.find(({ name }) => name === host.name);
-  const { dataDir = profile.etcd.dataDir, walDir = profile.etcd.walDir } = own ?? {};
+  const hostEntry = profile.hosts.find(({ name }) => name === host.name);
+  const { dataDir = profile.etcd.dataDir, walDir = profile.etcd.walDir } = hostEntry ?? {};
+  // A host's own data folders override those of the cluster.
   if (dataDir !== profile.etcd.dataDir || walDir !== profile.etcd.walDir)
     return getLayout({ ...profile, etcd: { ...profile.etcd, dataDir, walDir } }, host);
   return selectRuntime(profile, host.init).buildLayout(profile);
 }
 
-/** Every layout that a host may have, the likeliest first, for use before its facts are known. */
+/**
+ * Every layout that a host may have, the likeliest first, for use before its init system is known. If the profile fixes
+ * the runtime, there is only one.
+ */
 export const listPossibleLayouts = (profile: Profile, host: Pick<ProfileHost, 'name'>, embedded?: Embedded): Layout[] =>
   INIT_NAMES.map((init) => getLayout(profile, { name: host.name, init }, embedded)).filter(
     ({ kind }, index, [first]) => index === 0 || kind !== first?.kind,

@@ -1,4 +1,7 @@
-/** What an init system has to provide: it runs the member's service or agent, other services, and the host's timers. */
+/**
+ * What an init system has to provide: it runs the member's service or the kubelet, other services, and the host's
+ * timers.
+ */
 import type { HostFacts, InitName } from '../base/facts.ts';
 import type { HostTimer, HostTimerFiles } from '../etcd/host-timers.ts';
 
@@ -17,7 +20,10 @@ export interface Init {
   disable(service: string): string[];
   /** The commands that make the init system read changed service files. */
   reload: string[];
-  /** For services that are not ours. `$1` is the service; `$2` of `startAgain` is `enabled` if it started at boot. */
+  /**
+   * Shell scripts that stop, and later restart, a service that the wizard did not set up. `$1` is the service; `$2` of
+   * `startAgain` is `enabled` if it used to start at boot.
+   */
   scripts: { stop: string; startAgain: string };
   /** Keeps etcd's package from starting its default member during the installation. */
   packageHold: { why: string; commands: string[] };
@@ -36,15 +42,18 @@ export interface Init {
 
 /** How a timer starts its script. */
 export interface Starter {
-  /** The first line of each file. */
+  /** The comment that begins each file. */
   header: string;
   /** Alpine's cron has folders of its own. */
   isAlpine: boolean;
   script: string;
-  /** What it does, for systemd's unit and timer. */
+  /** What the script does: the descriptions of systemd's service and timer. */
   description: string;
   timerDescription: string;
-  /** Why the hosts of a cluster start at different times. Absent: they start together, every two minutes. */
+  /**
+   * For an hourly timer: why the hosts start at different times. If absent, the timer runs every two minutes, on all
+   * hosts at once.
+   */
   delayReason?: string;
   /** Seconds that cron's job waits; systemd has a random delay. */
   delay?: number;
@@ -53,7 +62,7 @@ export interface Starter {
 
 /** The sandbox in which systemd runs the timer's script as root. */
 export interface Limits {
-  /** Folders that it may change, beside that of the timer. */
+  /** The folders that the script may write to, besides the timer's own. */
   writes: readonly string[];
   capabilities: readonly string[];
   /** Further lines of the unit. */

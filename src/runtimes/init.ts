@@ -13,5 +13,5 @@ export const findInit = (name: InitSystem | undefined): Init | undefined =>
 /** An unknown init system gets systemd's commands. */
 export const getInit = (name: InitSystem | undefined): Init => findInit(name) ?? DEFAULT;
 
-/** The field `init` of actions, which is absent for systemd. */
+/** The `init` field of a plan's action. It is left out for systemd, the default. */
 export const toInitField = (init: Init): { init?: InitName } => (init === DEFAULT ? {} : { init: init.name });

@@ -27,7 +27,7 @@ export const listDataFolderSpecs = (
 
 type CertificateLayout = Omit<Layout, 'kind' | 'confFile' | 'conf' | 'dataDir' | 'revocations'>;
 
-/** Every file belongs to the user etcd. */
+/** The wizard's own layout: the files belong to the user etcd, in a folder that only root and that group can read. */
 export function buildPlainCertificateLayout(profile: Profile): CertificateLayout {
   const { directory } = profile.certificates;
   const folder = { path: directory, mode: 0o750, owner: 'root', group: 'etcd' };
@@ -43,7 +43,9 @@ export function buildPlainCertificateLayout(profile: Profile): CertificateLayout
   };
 }
 
-/** kubeadm's names and paths (its constants.go); owners and modes by the CIS Kubernetes Benchmark, 1.1.19 to 21. */
+/**
+ * kubeadm's names and paths (its constants.go). Owners and modes follow the CIS Kubernetes Benchmark, 1.1.19 to 1.1.21.
+ */
 export function buildKubeadmCertificateLayout(profile: Profile): CertificateLayout {
   const { directory } = profile.certificates;
   const resolvePath = (name: string) => posix.join(directory, name);

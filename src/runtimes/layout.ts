@@ -28,7 +28,10 @@ export interface PairPaths {
   key: string;
 }
 
-/** Names one of a host's certificates: the last part of its leaf id. `apiserver`: kubeadm's apiserver-etcd-client. */
+/**
+ * Which of a host's certificates is meant, as in the end of the id "pi1/server". `apiserver`: kubeadm's
+ * apiserver-etcd-client.
+ */
 export type Slot = LeafRole | 'apiserver';
 
 export interface Layout {
@@ -40,21 +43,23 @@ export interface Layout {
   confFile: string;
   /** A new manifest waits here until the member is started: the kubelet starts any manifest at `confFile` at once. */
   waitingFile?: string;
-  /** The kubelet's own files on a host that is no node of a Kubernetes. */
+  /** The kubelet's own files, on a host that is not a Kubernetes node. */
   kubelet?: { configFile: string; dropIn: string; file: Ownership };
+  /** Owner and mode of `confFile`. */
   conf: Ownership;
   /** systemd's unit, OpenRC's service script, or the command line of a member of `try`. */
   unitFile?: string;
+  /** Owner and mode of `unitFile`. */
   unit?: Ownership;
   /** OpenRC: the settings of the service script, and the member's log. */
   openrc?: { settingsFile: string; logFile: string };
   /** File names: our own, or kubeadm's. */
   naming: 'plain' | 'kubeadm';
-  /** Below it lie all certificates, keys and trust files. */
+  /** The folder that contains all certificates, keys and files of trusted CAs. */
   certificateRoot: string;
   /**
-   * Switched as a whole by one rename, so that certificates, keys and trust files change together. Absent in kubeadm's
-   * layout, where each file has its own place: those files are replaced while the member is stopped.
+   * The certificate folder, if it is switched as a whole by one rename, so that certificates, keys and trusted CAs
+   * change together. Absent in kubeadm's layout, whose files are replaced one by one while the member is stopped.
    */
   versionedFolder?: FolderSpec;
   certificates: Record<LeafRole, PairPaths> & { apiserver?: PairPaths };
@@ -65,7 +70,7 @@ export interface Layout {
    * replace that folder, and etcd refuses all clients while the CRL is missing.
    */
   revocations: string;
-  /** Certificates and trust files. */
+  /** Owner and mode of certificates and of files of trusted CAs. */
   certificateFile: Ownership;
   keyFile: Ownership;
   /** Folders to create before any file, the certificate folder and the data directory included. */

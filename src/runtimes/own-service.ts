@@ -17,6 +17,7 @@ export const describeOwnService = (init: Init) =>
     refusesUnknownSettings: false,
     readProcessSettings,
     isStarted: ({ service }) => service !== undefined && !['inactive', 'failed'].includes(service.active),
+    // Only a kubelet can be shared with another system.
     isShared: () => false,
     listStartCommands: ({ serviceName }, isRunning) =>
       serviceName === undefined ? [] : [init.start(serviceName, isRunning ? 'restart' : 'start')],

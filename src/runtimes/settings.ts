@@ -19,12 +19,12 @@ export type PeerScheme = 'http' | 'https';
 export type AllowedNames = Profile['ca']['allowedNames'];
 
 /**
- * Every flag of a member, each once: etcd exits when a flag is set both in the environment and on the command line, so
- * the environment file is the only place.
+ * Every setting of a member, each once. All go into one place, because etcd exits when a setting is both in the
+ * environment and on the command line.
  *
- * `initial-cluster-state` keeps its value from the member's first start. etcd reads the `initial-*` settings only while a
- * member has no write-ahead log; afterwards membership comes from its data. A member that lost its log would start an empty
- * one under its old identity: the plan stops there and names `member replace`.
+ * `initial-cluster-state` keeps its value from the member's first start. That is safe, because etcd reads the
+ * `initial-*` settings only while it has no write-ahead log. A member that has lost its log would start empty under its
+ * old identity, but a preflight check stops that.
  */
 export function buildMemberSettings(
   profile: Profile,
@@ -47,7 +47,7 @@ export function buildMemberSettings(
     peerScheme?: PeerScheme;
     /** Ports that refuse revoked certificates. */
     revocations?: readonly Anchor[];
-    /** It was added to a running cluster and gets the membership from the other members. */
+    /** The member is added to a running cluster, and gets the membership from the other members. */
     joins?: boolean;
     /** The initial cluster, if members are not at the profile's URLs. */
     peers?: readonly Pick<Member, 'name' | 'peerUrl'>[];
@@ -62,7 +62,7 @@ export function buildMemberSettings(
   const { followsKubeadm } = getRuntime(layout);
   const loopbackAddresses = isLoopback(host.address) ? [] : [isIP(host.address) === 6 ? '[::1]' : '127.0.0.1'];
   const addresses = followsKubeadm ? [...loopbackAddresses, address] : [address, ...loopbackAddresses];
-  // Static pods have the member's own https URL last, as kubeadm's annotation needs it.
+  // https comes last: a static pod's manifest takes the last URL for kubeadm's annotation.
   const schemes = profile.etcd.plainHttp ? ['http', 'https'] : ['https'];
   const clientUrls = schemes.flatMap((scheme) => addresses.map((each) => `${scheme}://${each}:${member.clientPort}`));
   return [
@@ -72,7 +72,7 @@ export function buildMemberSettings(
     ['listen-client-urls', clientUrls.join(',')],
     [
       'advertise-client-urls',
-      // Clients that read the member list find a URL of their own kind.
+      // Clients that read the member list need a URL with the scheme that they use.
       schemes.map((scheme) => member.clientUrl.replace(/^https/, scheme)).join(','),
     ],
     ['listen-peer-urls', `${peerScheme}://${address}:${member.peerPort}`],
@@ -95,7 +95,7 @@ export function buildMemberSettings(
       return name === undefined ? [] : [[ALLOWED_NAME_FLAGS[port], name]];
     }),
     ...getDefaultCompaction(profile),
-    // Last, since a profile that was read back from members has it among its extraArgs.
+    // Placed near the extraArgs, where a profile that was read back from the members has this setting.
     ...getLoggerSettings(profile, version),
     ...(followsKubeadm ? buildKubeadmSettings(version, profile.etcd.extraArgs) : []),
     ...Object.entries(profile.etcd.extraArgs)
@@ -136,9 +136,9 @@ const COMPACTION: Setting[] = [
   ['auto-compaction-retention', '1h'],
 ];
 
-/** A profile that is read back from members needs no settings that it would have by default. */
+/** Removes the default compaction settings, which a profile that is read back from the members need not list. */
 export const withoutDefaultCompaction = (settings: Record<string, string>): Record<string, string> =>
-  // The mode is etcd's own default, which is not listed.
+  // A missing mode counts as "periodic", which is etcd's own default.
   COMPACTION.every(([flag, value]) => (settings[flag] ?? 'periodic') === value)
     ? Object.fromEntries(Object.entries(settings).filter(([flag]) => !flag.startsWith('auto-compaction-')))
     : settings;

@@ -25,7 +25,10 @@ export interface Runtime {
 
   /** Files and sockets that the plan needs facts of, besides the configuration and the certificates. */
   listInspectedFiles(layout: Layout): (string | undefined)[];
-  /** Preflight checks of the hosts that use it. Each runs at its place among the general checks. */
+  /**
+   * Preflight checks of the hosts that use this runtime. The key decides where in the order of all checks each one
+   * runs.
+   */
   checks: Partial<Record<'layout' | 'installation' | 'settings', RuntimeCheck>>;
   /** The member's configuration first, then the files of its service. */
   renderFiles(member: MemberConfiguration, host: RuntimeHost): RenderedFile[];
@@ -35,11 +38,11 @@ export interface Runtime {
   readProcessSettings(process: EtcdProcess, wanted: Readonly<Record<string, string>>): Record<string, string>;
   /** Why a running member has to be restarted; empty if it runs as its files say. */
   listRestartReasons(host: RuntimeHost, changes: MemberChanges): string[];
-  /** Whether it runs the member or would start it again. */
+  /** Whether the runtime runs the member, or would start it again. */
   isStarted(host: RuntimeHost): boolean;
-  /** The agent belongs to another system, such as a Kubernetes, and is left alone. */
+  /** Whether the kubelet also serves Kubernetes on this host, and so must be left alone. */
   isShared(host: RuntimeHost): boolean;
-  /** Files of others that change how the service starts etcd. */
+  /** Files that the wizard did not write and that change how the service starts etcd, such as drop-ins. */
   listOverrides(host: RuntimeHost): string[];
   /** How the next start would run etcd, given these files. Several if the agent may pick any of them. */
   listLaunches(host: RuntimeHost, texts: HostTexts): Launch[];
@@ -69,7 +72,7 @@ export interface RuntimeHost {
   layout: Layout;
   /** The present configuration as etcd's variables. */
   current?: Record<string, string>;
-  /** The host is ours, and has a write-ahead log. */
+  /** The host has this cluster's configuration or certificates, and a write-ahead log. */
   hasStarted: boolean;
   service?: ServiceFact;
   process?: EtcdProcess;
@@ -82,14 +85,16 @@ export interface RuntimeHost {
   disks: string[];
 }
 
+/** A host's text files: as they are, or as they would be after some steps of a plan. */
 export interface HostTexts {
   read(path: string): LaunchText | undefined;
   /** The file is known not to exist. */
   isMissing(path: string): boolean;
-  /** As in the host's facts. */
+  /** The variables that systemd passes to every service. */
   managerEnvironment?: readonly string[] | undefined;
 }
 
+/** How etcd would be started, and the files that define that. */
 export interface Launch {
   /** Absent if the files define no command. */
   launch: LaunchConfig | undefined;
@@ -135,7 +140,7 @@ export interface MemberChanges {
   written: readonly WrittenFile[];
 }
 
-/** Commands that run as shown. */
+/** A step whose commands run exactly as the plan shows them. */
 export interface HostStep {
   id: string;
   title: string;
@@ -158,11 +163,11 @@ export interface Command {
   script: string;
   args: readonly string[];
   label: string;
-  /** Milliseconds beyond the limit that the script has itself, with a more precise error. */
+  /** Milliseconds to wait beyond the script's own timeout, so that it can report its more precise error. */
   graceMs?: number;
 }
 
-/** The scripts of one service manager. Progress is what they print. */
+/** The scripts with which one service manager starts, stops and inspects a member. `seconds` is their timeout. */
 export interface ServiceManager {
   name: string;
   start(verb: 'start' | 'restart', seconds: string): Command;
@@ -170,10 +175,12 @@ export interface ServiceManager {
   show: Command;
   formatState?(lines: string[]): string;
   logs(count: string): Command;
-  /** For the user, as root: shows the files that decide how etcd starts. */
+  /** A command for the user to run as root, which shows the files that decide how etcd starts. */
   definition: string;
-  /** By exit status of its scripts. */
+  /** Explanations of failures, by exit code of the scripts. */
   reasons?: Readonly<Record<number, string>>;
-  /** Lines of progress. Absent: a start prints none, so the state is polled. */
+  /**
+   * Matches the lines in which a script reports progress. If absent, the start prints none, and the state is polled.
+   */
   progress?: RegExp;
 }

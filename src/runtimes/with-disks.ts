@@ -1,9 +1,12 @@
-/** Adds the wait for the data disks to a member's service file or manifest, without causing a restart. */
+/**
+ * Adds a guard to a member's service file or manifest that makes etcd wait for its data disks, without causing a
+ * restart.
+ */
 
 import type { RuntimeHost } from './types.ts';
 
 /**
- * Renders the file with that wait. If the member has started and the wait would be the file's only change, it is left
+ * Renders the file with that guard. If the member has started and the guard would be the file's only change, it is left
  * out until the file changes for another reason.
  */
 export function withDisks(

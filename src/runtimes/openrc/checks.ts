@@ -6,9 +6,12 @@ import { findFlagProblem } from '../../etcd/versions.ts';
 import { findValueProblem, findYamlProblem } from '../../etcd/yaml.ts';
 import type { RuntimeCheck } from '../types.ts';
 
-/** In kubeadm's layout keys belong to root. systemd gives etcd the capability to read them; not every OpenRC can. */
-export const checkKeyAccess: RuntimeCheck = (all) => {
-  const hosts = all.filter(({ layout }) => layout.keyFile.owner === 'root');
+/**
+ * In kubeadm's layout keys belong to root. systemd can give etcd the capability to read them, but not every version of
+ * OpenRC can.
+ */
+export const checkKeyAccess: RuntimeCheck = (allHosts) => {
+  const hosts = allHosts.filter(({ layout }) => layout.keyFile.owner === 'root');
   return [
     hosts.length > 0 && {
       id: 'openrc-layout',
@@ -22,7 +25,8 @@ export const checkKeyAccess: RuntimeCheck = (all) => {
 
 /** etcd silently ignores unknown keys of its configuration file. */
 export const checkYamlFlags: RuntimeCheck = (hosts, profile) => {
-  const wanted = [
+  // Each entry is the profile's field, etcd's flag and the value.
+  const wantedFlags = [
     ...Object.entries(profile.etcd.extraArgs).map(
       ([flag, value]) => [`etcd.extraArgs.${flag}`, flag, `${value}`] as const,
     ),
@@ -32,8 +36,8 @@ export const checkYamlFlags: RuntimeCheck = (hosts, profile) => {
     }),
   ];
   return hosts.flatMap(({ name, version }) =>
-    wanted.map(([field, flag, value]) => {
-      // Unknown flags and invalid values have a finding that covers all hosts.
+    wantedFlags.map(([field, flag, value]) => {
+      // Unknown flags and invalid values are already reported by a general check.
       if (version === undefined || findFlagProblem(flag, version) || findValueProblem(flag, value)) return false;
       const problem = findYamlProblem(flag, value, version);
       return (

@@ -8,7 +8,8 @@ state() {
   rc-service --ifexists -- "$service" status >/dev/null 2>&1
   case $? in 0) echo started ;; 3) echo stopped ;; 4) echo stopping ;; 8) echo starting ;; 16) echo inactive ;; 32) echo crashed ;; 64) echo 'without its supervisor' ;; *) echo unknown ;; esac
 }
-## Stops the service. One whose supervisor is gone counts as started until `zap` resets it.
+## Stops the service. If its supervisor has died, `stop` fails and OpenRC still counts it as started; `zap` resets that
+## state once no etcd runs.
 halt() {
   [ "$(state)" = stopped ] && return 0
   rc-service --quiet -- "$service" stop || { [ -z "$(member)" ] && rc-service --quiet -- "$service" zap; }

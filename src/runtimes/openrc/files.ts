@@ -8,8 +8,8 @@ import type { EnvironmentVariable, Setting } from '../../etcd/setting.ts';
 import type { Layout } from '../layout.ts';
 
 /**
- * Environment variable of a member under OpenRC: checksum of the files that it was started with. etcd itself reads no variable
- * beside a configuration file.
+ * The environment variable that holds the checksum of the files that a member was started with. It shows whether a
+ * restart is needed. etcd itself ignores it.
  */
 export const START_CHECKSUM_VARIABLE = 'ETCD_WIZARD_STARTED_WITH';
 
@@ -24,7 +24,7 @@ export const computeStartChecksum = (texts: readonly string[]): string =>
  * supervise-daemon restarts etcd without limit, as systemd does, because an address, the clock or the other members may
  * come minutes after boot. The script has `use net`: with Alpine's own `need net`, restarting the network would stop
  * the member.
- * @param flags all settings, if etcd would not take one of them from its configuration file
+ * @param flags all settings, to pass as flags if the configuration file cannot express one of them; otherwise empty
  */
 export function renderServiceScript(
   cluster: string,

@@ -29,7 +29,8 @@ export const OPENRC: HostRuntime = {
     const { layout, binary } = host;
     const { confFile, conf, unitFile, unit, openrc } = layout;
     if (!unitFile || !unit || !openrc) throw new RangeError('this layout has no OpenRC service');
-    // etcd takes no list of revoked certificates from a configuration file, and no flags beside one.
+    // etcd's configuration file cannot name a CRL, and etcd ignores flags when it has such a file. So with a CRL, the
+    // service script passes all settings as flags.
     const comment = hasRevocations
       ? `Not read by etcd, which would take no revoked certificates from here: ${unitFile} has the same as flags.`
       : undefined;
@@ -48,7 +49,8 @@ export const OPENRC: HostRuntime = {
     return variables && { variables };
   },
 
-  // With a configuration file etcd reads neither flags nor variables. The checksum in its environment identifies its files.
+  // The process does not show the settings of a configuration file. The checksum in its environment tells instead
+  // whether its files have changed.
   readProcessSettings: () => ({}),
   listRestartReasons: ({ process }, { changedSettings, wanted }) =>
     process?.environment[START_CHECKSUM_VARIABLE] === computeStartChecksum(wanted.map(({ text }) => text))

@@ -5,6 +5,7 @@ import type { Init } from '../init-types.ts';
 import { renderCronJob } from './cron.ts';
 import STOP from './stop-service.sh';
 
+/** $1 is the service; $2 is "enabled" if it used to start at boot. */
 const START_AGAIN = '[ "$2" != enabled ] || rc-update -q add "$1" default; rc-service "$1" start';
 
 const INSTALL_CHRONY: Partial<Record<string, string>> = { apk: 'apk add chrony', apt: 'apt-get install chrony' };
@@ -25,6 +26,7 @@ export const OPENRC_INIT: Init = {
   },
 
   enableTimeService({ clock, package: { manager } }) {
+    // `clock.unit` is the time service that is installed, if any.
     const install = clock.unit === undefined ? INSTALL_CHRONY[manager] : undefined;
     const unit = clock.unit ?? (manager === 'apt' ? 'chrony' : 'chronyd');
     return [...(install === undefined ? [] : [install]), `rc-update add ${unit} default`, `rc-service ${unit} start`];

@@ -21,20 +21,21 @@ export function createOpenrcManager({
   if (serviceName === undefined || unitFile === undefined || openrc === undefined)
     throw new RangeError('this layout has no OpenRC service');
   // Its process is recognized by either argument: the configuration file, or the data directory if all settings are flags.
-  const service = [serviceName, `--config-file=${confFile}\n--data-dir=${dataDir}`];
+  const commonArgs = [serviceName, `--config-file=${confFile}\n--data-dir=${dataDir}`];
   const label = t`inspect OpenRC`;
   return {
     name: 'OpenRC',
     start: (verb, seconds) => ({
       script: START,
-      args: [...service, verb, seconds, unitFile],
+      args: [...commonArgs, verb, seconds, unitFile],
       label: `rc-service ${serviceName} ${verb}`,
       graceMs: 90_000,
     }),
-    stop: () => ({ script: STOP, args: service, label: `rc-service ${serviceName} stop` }),
-    show: { script: SHOW, args: service, label },
+    stop: () => ({ script: STOP, args: commonArgs, label: `rc-service ${serviceName} stop` }),
+    show: { script: SHOW, args: commonArgs, label },
     logs: (count) => ({ script: LOGS, args: [openrc.logFile, count], label }),
     definition: quoteAll(['tail', '-n', '+1', unitFile, openrc.settingsFile, confFile]),
+    // By exit code of start.sh.
     reasons: {
       71: t`Its service script is missing.`,
       72: t`OpenRC starts etcd, but it exits immediately.`,

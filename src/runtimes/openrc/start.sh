@@ -9,8 +9,8 @@ limit=$4
 began=$(date +%s)
 if [ "$3" = restart ] || [ "$(state)" != stopped ]; then halt || exit 70; fi
 rc-service --quiet -- "$service" start || exit 70
-## seen: the last process ID. same: polls since it appeared. changes: different IDs so far. absent: polls without a
-## process.
+## seen: the last process ID. same: polls since that ID appeared. changes: how many different IDs were seen; four mean
+## that etcd keeps exiting. absent: polls without a process.
 seen= same=0 changes=0 absent=0
 while :; do
   pid=$(member)

@@ -13,7 +13,7 @@ export const checkKubelet: RuntimeCheck = (hosts, profile) => {
   const { install = 'present' } = profile.etcd;
   const isStacked = profile.topology === 'stacked';
   const hostsWithoutVersion = hosts.filter(({ version }) => version === undefined);
-  // Without systemd the kubelet cannot work anyway, and the missing systemd is reported.
+  // A host without systemd has a finding of its own, and the kubelet cannot work there anyway.
   const systemdHosts = hosts.filter(({ facts }) => facts.init === SYSTEMD_INIT.name);
   const hostsWithoutKubelet = systemdHosts.filter(
     ({ facts, service }) => facts.kubelet === undefined || service?.exists !== true,

@@ -2,6 +2,7 @@
 ## include those of containers. Arguments: $1 the manifest, $2 where the manifest waits while the member is stopped, $3
 ## the data directory, $4 the timeout in seconds. Exit codes: 70 a command failed, 71 no manifest, 72 etcd keeps
 ## exiting, 73 the start timed out, 74 the stop timed out.
+## $argument is what member() of find-member.sh recognizes the process by. late() is true once the timeout has passed.
 set -u
 manifest=$1 waiting=$2 argument="--data-dir=$3" limit=$4
 folder=${manifest%/*}
@@ -34,6 +35,7 @@ out() {
   fi
   has_ended_by "$limit" || exit 74
 }
+## Sends the signal $1 to the member's process.
 signal() { kill -s "$1" "$(member)" 2>/dev/null; }
 # $1 seconds since the script began.
 has_ended_by() {

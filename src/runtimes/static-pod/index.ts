@@ -57,33 +57,34 @@ export const STATIC_POD: HostRuntime = {
 
   listLaunches({ facts, layout: { confFile, waitingFile = '' } }, { read }) {
     const parse = (path: string) => ({ launch: parseManifest(path, read(path)?.text ?? ''), files: [path] });
-    // A restart uses the waiting manifest, if there is one.
+    // A stopped member's manifest is parked at `waitingFile`. The next start uses that one if it exists.
     const own = parse(read(waitingFile) ? waitingFile : confFile);
+    // The kubelet may also start any other manifest in its folder that defines the same pod.
     const others = facts.launch?.manifests.map(parse) ?? [];
     return [own, ...others.filter(({ launch }) => launch !== undefined && launch.podName === own.launch?.podName)];
   },
 
-  // A pod's environment may name services of the cluster that it is in; only what its manifest sets is etcd's.
+  // Kubernetes adds variables such as ETCD_SERVICE_HOST to a pod, so only the wanted ones count.
   readProcessSettings: ({ environment, argv }, wanted) => ({
     ...Object.fromEntries(Object.entries(environment).filter(([name]) => name in wanted)),
     ...parseFlagVariables(argv),
   }),
 
   listRestartReasons(host, { changedSettings, written }) {
-    const manifest = changedSettings ?? (findManifest(host.layout, written) && t`the manifest changed`);
+    const manifestReason = changedSettings ?? (findManifest(host.layout, written) && t`the manifest changed`);
     const isUnitChanged = host.service?.needsReload === true && !isKubernetesNode(host);
-    return [...(manifest ? [manifest] : []), ...(isUnitChanged ? [t`the unit changed`] : [])];
+    return [...(manifestReason ? [manifestReason] : []), ...(isUnitChanged ? [t`the unit changed`] : [])];
   },
 
   planRemoval({ facts, layout: { kubelet } }) {
-    const isOurs = facts.files[kubelet?.dropIn ?? ''] !== undefined;
+    const isKubeletOnlyForEtcd = facts.files[kubelet?.dropIn ?? ''] !== undefined;
     const stop = {
       id: 'stop-kubelet',
       title: t`stop the kubelet permanently`,
       why: t`It was running only etcd.`,
       commands: ['systemctl disable --now kubelet'],
     };
-    return { steps: isOurs ? [stop] : [], files: [kubelet?.dropIn, kubelet?.configFile] };
+    return { steps: isKubeletOnlyForEtcd ? [stop] : [], files: [kubelet?.dropIn, kubelet?.configFile] };
   },
 
   listStartCommands: ({ confFile, waitingFile }, isRunning) => [
@@ -119,7 +120,7 @@ const keepInitialMembers = (settings: readonly Setting[], { hasStarted, current 
     flag === 'initial-cluster' && hasStarted ? (current?.ETCD_INITIAL_CLUSTER ?? value) : value,
   ]);
 
-/** Sets the kubelet up as etcd's service manager, unless it belongs to a Kubernetes. */
+/** Sets the kubelet up as etcd's service manager, unless the host is a Kubernetes node. */
 function renderKubeletFiles(cluster: string, host: RuntimeHost): RenderedFile[] {
   const { facts, layout } = host;
   if (layout.kubelet === undefined || isKubernetesNode(host)) return [];
@@ -140,7 +141,10 @@ function getKubeletSteps({ kubelet }: Layout, { written }: FileWrite) {
   return { reload: isChanged, restart: isChanged };
 }
 
-/** etcd may own the disk's root folder. With `set -C` the shell creates nothing through a link. */
+/**
+ * Creates the marker file by which the pod knows that a data disk is mounted. The user etcd may own the disk's root
+ * folder, so `set -C` keeps the shell from writing through a link planted there.
+ */
 const getMarkDiskCommand = (disk: string): string =>
   `[ -e ${quote(getDiskFile(disk))} ] || (set -C; : >${quote(getDiskFile(disk))})`;
 

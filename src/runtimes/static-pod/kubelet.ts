@@ -35,7 +35,10 @@ export function renderKubeletConfig(cluster: string, manifests: string, socket: 
 
 export const KUBELET_DROP_IN = '/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf';
 
-/** `kubeadm init` writes the first kubeconfig and `kubeadm join` the second, before they restart the kubelet. */
+/**
+ * A shell test for a host that kubeadm has made a node. `kubeadm init` writes kubelet.conf and `kubeadm join`
+ * bootstrap-kubelet.conf, before they restart the kubelet.
+ */
 const IS_NODE = `test -e ${NODE_CONFIG} && test -e /etc/kubernetes/kubelet.conf -o -e /etc/kubernetes/bootstrap-kubelet.conf`;
 
 /** @param binary path of the kubelet */
@@ -57,6 +60,6 @@ export const readStaticPodPath = (config: string): string | undefined =>
 export const findRuntimeSocket = ({ files }: HostFacts): string | undefined =>
   RUNTIME_SOCKETS.find((path) => files[path] !== undefined);
 
-/** Whether the kubelet belongs to a Kubernetes. With our drop-in it serves etcd only. */
+/** Whether the kubelet belongs to a Kubernetes cluster. While it has our drop-in, it runs only etcd. */
 export const isKubernetesNode = ({ facts: { files }, layout }: RuntimeHost): boolean =>
   files[NODE_CONFIG] !== undefined && files[layout.kubelet?.dropIn ?? ''] === undefined;

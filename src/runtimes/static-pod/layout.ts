@@ -26,14 +26,14 @@ export function buildStaticPodLayout(profile: Profile): Layout {
       dropIn: KUBELET_DROP_IN,
       file: { mode: 0o644, ...ROOT },
     },
-    // In the folder that the pod mounts.
+    // The CRL must be in the folder that the pod mounts.
     revocations: posix.join(profile.certificates.directory, 'etcd/revoked.crl'),
     ...certificates,
     folders: [
       { path: MANIFESTS, mode: 0o755, ...ROOT, shared: true },
       { path: WIZARD_FOLDER, mode: 0o700, ...ROOT },
       ...folders,
-      // The container runs as root and can still read it.
+      // The WAL folder gets no owner: etcd creates it anew at its first start, as root in the container.
       ...listDataFolderSpecs(profile, {}),
     ],
     ...getDataPaths(profile),

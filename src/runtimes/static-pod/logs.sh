@@ -5,6 +5,7 @@
 count=$1 manifest=$2
 
 # Logs from before the manifest say nothing about its start. The manifest of a stopped member is elsewhere.
+## placed: when the manifest was put in place, in epoch seconds. newest: the last two container logs since then.
 placed=$(stat -c %Y -- "$manifest" 2>/dev/null) || placed=0
 newest=$(find /var/log/pods/kube-system_etcd-*/etcd -name '*.log' -size +0 -newermt "@$placed" -exec ls -tr {} + 2>/dev/null | tail -n 2)
 if [ -n "$newest" ]; then

@@ -24,7 +24,7 @@ export interface StaticPod {
   version: string;
   layout: Pick<Layout, 'dataDir' | 'walDir' | 'certificates'>;
   image: string;
-  /** Mount points of disks that have nothing but data. */
+  /** Mount points of the disks that hold the member's data, apart from the system disk. */
   disks?: readonly string[];
   environment?: readonly EnvironmentVariable[];
 }
@@ -39,18 +39,18 @@ export function renderStaticPod({
   disks = [],
   environment = [],
 }: StaticPod): string {
-  const value = (name: string) => settings.find(([flag]) => flag === name)?.[1] ?? '';
-  const certificates = posix.dirname(layout.certificates.server.cert);
-  // The data itself first, under the name that kubeadm gives it.
-  const [data = '', wal] = listWritablePaths(layout);
-  const { probes, ports } = buildProbes(version, value('listen-metrics-urls').split(',')[0] ?? '');
+  const getSetting = (name: string) => settings.find(([flag]) => flag === name)?.[1] ?? '';
+  const certificateFolder = posix.dirname(layout.certificates.server.cert);
+  // The data directory and, if the WAL is separate, the WAL directory's parent.
+  const [dataPath = '', walPath] = listWritablePaths(layout);
+  const { probes, ports } = buildProbes(version, getSetting('listen-metrics-urls').split(',')[0] ?? '');
   const pod = {
     apiVersion: 'v1',
     kind: 'Pod',
     metadata: {
-      // The address, even where members advertise names: kubeadm puts its node's advertiseAddress here, and dials it.
+      // The IP address, even if members advertise names: kubeadm expects the node's address here, and connects to it.
       annotations: {
-        'kubeadm.kubernetes.io/etcd.advertise-client-urls': value('listen-client-urls').split(',').at(-1),
+        'kubeadm.kubernetes.io/etcd.advertise-client-urls': getSetting('listen-client-urls').split(',').at(-1),
       },
       labels: { component: 'etcd', tier: 'control-plane' },
       name: 'etcd',
@@ -73,9 +73,9 @@ export function renderStaticPod({
           resources: { requests: { cpu: '100m', memory: '100Mi' } },
           startupProbe: probes.startup,
           volumeMounts: [
-            { mountPath: data, name: 'etcd-data' },
-            { mountPath: certificates, name: 'etcd-certs' },
-            ...(wal === undefined ? [] : [{ mountPath: wal, name: 'etcd-wal' }]),
+            { mountPath: dataPath, name: 'etcd-data' },
+            { mountPath: certificateFolder, name: 'etcd-certs' },
+            ...(walPath === undefined ? [] : [{ mountPath: walPath, name: 'etcd-wal' }]),
             ...disks.map((_, index) => ({
               mountPath: `/etcd-disk-${index}`,
               name: `etcd-disk-${index}`,
@@ -89,10 +89,13 @@ export function renderStaticPod({
       priorityClassName: 'system-node-critical',
       securityContext: { seccompProfile: { type: 'RuntimeDefault' } },
       volumes: [
-        { hostPath: { path: certificates, type: 'DirectoryOrCreate' }, name: 'etcd-certs' },
-        { hostPath: { path: data, type: 'DirectoryOrCreate' }, name: 'etcd-data' },
-        ...(wal === undefined ? [] : [{ hostPath: { path: wal, type: 'DirectoryOrCreate' }, name: 'etcd-wal' }]),
-        // The kubelet starts no pod while such a file is missing, and so is the disk.
+        { hostPath: { path: certificateFolder, type: 'DirectoryOrCreate' }, name: 'etcd-certs' },
+        { hostPath: { path: dataPath, type: 'DirectoryOrCreate' }, name: 'etcd-data' },
+        ...(walPath === undefined
+          ? []
+          : [{ hostPath: { path: walPath, type: 'DirectoryOrCreate' }, name: 'etcd-wal' }]),
+        // Each disk has a marker file. The kubelet does not start the pod while that file, and thus the disk, is
+        // missing.
         ...disks.map((disk, index) => ({
           hostPath: { path: getDiskFile(disk), type: 'File' },
           name: `etcd-disk-${index}`,
@@ -105,9 +108,9 @@ export function renderStaticPod({
 }
 
 /**
- * etcd's probe paths depend on its version, and so did kubeadm's: /health until 1.30, /livez and /readyz since 1.31 (etcd
- * 3.5.11), by a named port since 1.34, the first with an etcd 3.6 of its own. The version of kubeadm is unknown here, so each
- * etcd gets the probes of the kubeadm that shipped it: 1.33.7 probed 3.5.24 by port number.
+ * The probes that kubeadm wrote for this version of etcd, since kubeadm's own version is unknown here. Before etcd
+ * 3.5.11 they use /health, and from then on /livez and /readyz (kubeadm 1.31). From etcd 3.6 on they use a named port
+ * (kubeadm 1.34).
  */
 function buildProbes(version: string, metricsUrl: string) {
   const url = new URL(metricsUrl);

@@ -3,6 +3,8 @@
 ##
 ## So the kubelet is restarted with a closed port as its proxy, and again without it once etcd runs. Its containers keep running. A
 ## transient unit does both, so the second restart needs neither this script nor its connection. A reboot empties /run.
+## unit: that transient unit. override: the path, without suffix, of its files: the drop-in (.conf), the proxy settings
+## (.env) and the script that undoes both (.sh). $argument and $limit come from common.sh.
 unit=etcd-wizard-offline-kubelet.service
 override=/run/systemd/system/kubelet.service.d/zz-etcd-wizard-offline
 is_offline=

@@ -19,22 +19,23 @@ export function createKubeletManager({
   dataDir,
 }: Pick<Layout, 'confFile' | 'waitingFile' | 'dataDir'>): ServiceManager {
   if (waitingFile === undefined) throw new RangeError('this layout has no static pod');
-  const pod = [confFile, waitingFile, dataDir];
+  const commonArgs = [confFile, waitingFile, dataDir];
   const label = t`inspect the kubelet`;
   const graceMs = 10_000;
   return {
     name: 'kubelet',
     start: (verb, seconds) => ({
       script: START,
-      args: [...pod, seconds, verb],
+      args: [...commonArgs, seconds, verb],
       label: t`install the manifest`,
       graceMs,
     }),
-    stop: (seconds) => ({ script: STOP, args: [...pod, seconds], label: t`remove the manifest`, graceMs }),
-    show: { script: SHOW, args: [...pod, '0'], label },
+    stop: (seconds) => ({ script: STOP, args: [...commonArgs, seconds], label: t`remove the manifest`, graceMs }),
+    show: { script: SHOW, args: [...commonArgs, '0'], label },
     logs: (count) => ({ script: LOGS, args: [count, confFile], label }),
     // The kubelet starts every file in the manifest's folder, and the manifest of a stopped member waits beside it.
     definition: quoteAll(['grep', '-r', '^', posix.dirname(confFile), posix.dirname(waitingFile)]),
+    // By exit code of the scripts; see common.sh.
     reasons: {
       71: t`Its manifest is missing.`,
       72: t`The kubelet starts etcd, but it exits immediately.`,

@@ -11,6 +11,7 @@ if ! systemctl -q is-active kubelet.service; then
   systemctl reset-failed kubelet.service 2>/dev/null
   systemctl start kubelet.service || exit 70
 fi
+## $staged is that dot file's path.
 ## The manifest arrives as a dot file first, which the kubelet ignores, so it never sees an incomplete one.
 install_manifest() {
   [ -e "$waiting" ] || return 0
@@ -35,13 +36,15 @@ attempt() {
   find /var/log/pods/kube-system_etcd-*/etcd -name '*.log' -newer "$manifest" 2>/dev/null |
     sed 's/.*\/\([0-9]*\)[^/]*$/\1/' | sort -n | tail -n 1
 }
+## True if the kubelet may be hanging on an API server that is down, and a restart without it can help.
 is_blocked() { is_api_down && can_go_offline && [ -z "$(member)" ]; }
 finish() {
   bring_online
   exit "$1"
 }
-## seen: the last process ID. changes: different IDs so far. first: the number of the kubelet's first attempt. ended:
-## polls without a process during a later attempt.
+## seen: the last process ID. changes: how many different IDs were seen. number: the kubelet's current attempt. first:
+## its first attempt. ended: polls without a process during a later attempt. next_check: when to test the API server
+## again, in seconds since the start.
 seen= changes=0 first= ended=0 next_check=$(($(elapsed) + 3))
 while :; do
   pid=$(member) number=$(attempt)

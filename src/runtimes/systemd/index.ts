@@ -11,10 +11,13 @@ import { buildUnitScript, listUnitCommands } from './post-write.ts';
 import { createSystemdManager } from './service.ts';
 import { renderUnit } from './unit.ts';
 
-/** Foreign drop-ins beside our unit; those of the distribution are elsewhere. Only plain names, since they go into commands. */
+/**
+ * Matches the user's drop-ins for a unit; those of the distribution are elsewhere. It allows only plain file names,
+ * because the paths go into commands.
+ */
 const DROP_IN = /^\/(?:etc|run)\/systemd\/system(?:\.control)?\/[\w@.-]+\.service\.d\/[\w@.+-]+\.conf$/;
 
-/** Includes drop-ins that systemd has not loaded yet, since it does so before the next start. */
+/** The unit's file and its drop-ins, including those that systemd has not loaded yet but will before the next start. */
 const listUnitFiles = ({ facts, service }: RuntimeHost): string[] =>
   facts.launch?.unitFiles.length ? facts.launch.unitFiles : (service?.fragment?.split(' ') ?? []);
 
@@ -32,7 +35,7 @@ export const SYSTEMD: HostRuntime = {
   listLaunches(host, { read, isMissing, managerEnvironment }) {
     const { layout, facts } = host;
     const paths = listUnitFiles(host);
-    // Our unit takes the place of the package's.
+    // Our unit file, if it exists, overrides the package's. Files that end in .conf are drop-ins.
     const unit = [layout.unitFile ?? '', ...paths.filter((path) => !path.endsWith('.conf'))].find((path) => read(path));
     const texts = [unit ?? '', ...paths.filter((path) => path.endsWith('.conf'))].flatMap((path) => read(path) ?? []);
     const name = `${layout.serviceName}.service`;
@@ -50,18 +53,23 @@ export const SYSTEMD: HostRuntime = {
   },
 
   listRestartReasons({ layout, process, service }, { changedSettings, written }) {
-    // Our unit gives etcd no flags: they are from the former unit of an adopted member.
+    // Our unit gives etcd no flags, so any flags are from the former unit of an adopted member.
     const hasFlags = (process?.argv.length ?? 0) > 1;
-    const settings = changedSettings ?? (hasFlags ? t`it is running with the flags of its previous unit` : undefined);
+    const settingsReason =
+      changedSettings ?? (hasFlags ? t`it is running with the flags of its previous unit` : undefined);
     const isUnitWritten = written.some(({ path, changesDisksOnly }) => path === layout.unitFile && !changesDisksOnly);
-    return [...(settings ? [settings] : []), ...(isUnitWritten || service?.needsReload ? [t`the unit changed`] : [])];
+    return [
+      ...(settingsReason ? [settingsReason] : []),
+      ...(isUnitWritten || service?.needsReload ? [t`the unit changed`] : []),
+    ];
   },
 
   listPostWriteCommands: (layout, write) =>
     listUnitCommands(layout, write, { reload: write.written.some(({ path }) => path === layout.unitFile) }),
 
-  // The restart that follows loads a changed unit; until then the next run sees it by systemd's "needs reload". A new unit that replaces
-  // the package's has no such mark, and no restart follows a change of disks, so these two are loaded here.
+  // A changed unit is normally loaded by the restart that follows; if that is interrupted, systemd's "needs reload"
+  // tells the next run. Two cases are reloaded here: a new unit that overrides the package's, which systemd does not
+  // mark, and a change of disks only, which no restart follows.
   buildPostWriteScript: (layout, write) =>
     buildUnitScript(layout, write, {
       reload: write.written.some(

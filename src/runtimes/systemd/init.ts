@@ -5,6 +5,7 @@ import type { Init } from '../init-types.ts';
 import STOP from './stop-service.sh';
 import { renderTimerUnits } from './timer.ts';
 
+/** $1 is the unit; $2 is "enabled" if it used to start at boot. */
 const START_AGAIN = '[ "$2" != enabled ] || systemctl enable -- "$1"; systemctl start -- "$1"';
 
 export const SYSTEMD_INIT: Init = {

@@ -14,7 +14,7 @@ import {
 const SERVICE = 'etcd';
 
 export function buildSystemdLayout(profile: Profile): Layout {
-  // Of the parents of our files only this one is created; those of the certificate folder belong to the user.
+  // The only parent folder that the wizard creates. The parents of the certificate folder are left to the user.
   const confFolder = { path: '/etc/etcd', mode: 0o755, ...ROOT };
   const { folders, ...certificates } = usesKubeadmLayout(profile)
     ? buildKubeadmCertificateLayout(profile)
@@ -28,7 +28,7 @@ export function buildSystemdLayout(profile: Profile): Layout {
     unit: { mode: 0o644, ...ROOT },
     revocations: '/etc/etcd/revoked.crl',
     ...certificates,
-    // Certificates may lie beside the configuration, in a folder that is closed to other users.
+    // If the certificates are in /etc/etcd itself, their stricter folder mode applies.
     folders: [
       ...(certificates.certificateRoot === confFolder.path ? [] : [confFolder]),
       ...folders,

@@ -4,8 +4,9 @@ import type { Layout } from '../layout.ts';
 import type { FileWrite } from '../types.ts';
 
 /**
- * Enabled before the start, so that a power cut between the two leaves no member that stays down after boot. SYSTEMCTL_SKIP_SYSV saves
- * the second that Debian's update-rc.d takes for an unused init script.
+ * Enables the unit, and first removes a temporary mask that a package installation may have left. This precedes the
+ * start, so that a power cut in between leaves no member that stays down after boot. SYSTEMCTL_SKIP_SYSV saves the
+ * second that Debian's update-rc.d takes for an unused init script.
  */
 const getEnableCommand = (unit: string) =>
   `export SYSTEMCTL_SKIP_SYSV=1; [ ! -h /run/systemd/system/${unit} ] || systemctl --no-reload unmask --runtime ${unit} 2>/dev/null; systemctl --no-reload enable ${unit} 2>&1`;
@@ -24,6 +25,7 @@ interface UnitSteps {
   restart?: boolean;
 }
 
+/** The commands as the plan shows them. `buildUnitScript` has those that really run. */
 export const listUnitCommands = (
   { serviceName }: Layout,
   { enable }: FileWrite,
@@ -41,7 +43,7 @@ export function buildUnitScript(
 ): string | undefined {
   const unit = `${serviceName}.service`;
   const steps = [
-    // A failure is ignored: etcd may run all the same, and SELinux denials show if it does not.
+    // A failure of restorecon is ignored: etcd may run anyway, and if not, the SELinux denials show why.
     ...(relabel ? [`restorecon -R -- ${relabel.map(quote).join(' ')} || true`] : []),
     ...prepare,
     ...(enable ? [getEnableCommand(unit)] : []),

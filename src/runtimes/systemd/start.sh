@@ -4,6 +4,7 @@ rm -f @REFUSAL@
 state=$(systemctl show -p ActiveState -p NeedDaemonReload -- "$2")
 case $state in *NeedDaemonReload=no*) ;; *) systemctl daemon-reload ;; esac
 case $state in *=inactive* | *=active*) ;; *) systemctl reset-failed -- "$2" 2>/dev/null ;; esac
-## While systemd keeps retrying, `start` would join an attempt that has read the previous settings.
+## A unit that is neither inactive nor failed is restarted instead: `start` would only join an attempt in progress,
+## which has read the previous settings.
 case $state in *=inactive* | *=failed*) ;; *) set -- restart "$2" ;; esac
 exec systemctl "$1" -- "$2"

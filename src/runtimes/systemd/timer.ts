@@ -4,8 +4,8 @@ import type { HostTimer, HostTimerFiles } from '../../etcd/host-timers.ts';
 import type { Limits, Starter } from '../init-types.ts';
 
 /**
- * Renders the service's sandbox, with settings that systemd 247 supports. The "-" lets a folder be missing while its
- * disk is; the script reports that.
+ * Renders the service's sandbox, with settings that systemd 247 supports. The "-" before a path lets the service start
+ * when that folder's disk is not mounted; the script then reports that.
  */
 const renderLimits = (folder: string, { writes, capabilities, more = [] }: Limits): string =>
   [

@@ -1,4 +1,4 @@
-/** A member's systemd unit. Its text is fixed: a replay restarts members whose unit changed. */
+/** A member's systemd unit. Avoid changing its text: a replay restarts every member whose unit has changed. */
 import { quoteUnitWord } from '../../base/quote.ts';
 import { renderDiskSettings } from '../../etcd/data-disk.ts';
 import { renderHeader } from '../../etcd/render.ts';
@@ -7,12 +7,13 @@ import { type Layout, listWritablePaths } from '../layout.ts';
 /**
  * The unit waits without limit for the other members, which may boot much later, and restarts without limit: a cluster
  * recovers by itself after a time without power, clock or address.
- * @param disks mount points of disks that have nothing but data
+ * @param disks mount points of the disks that hold the member's data, apart from the system disk
  */
 export function renderUnit(cluster: string, layout: Layout, binary: string, disks: readonly string[] = []): string {
   // In kubeadm's layout keys belong to root, mode 0600. The capability lets the user etcd read them, and nothing more.
   const capability = layout.keyFile.owner === 'root' ? 'CAP_DAC_READ_SEARCH' : '';
-  const guard = renderDiskSettings(disks);
+  // The lines that keep etcd from starting while such a disk is not mounted.
+  const diskGuard = renderDiskSettings(disks);
   return `${renderHeader(cluster)}
 [Unit]
 Description=etcd member of ${cluster}
@@ -21,13 +22,13 @@ Wants=network-online.target time-sync.target
 After=network-online.target time-sync.target
 # Never give up: an address or a clock may come minutes after boot.
 StartLimitIntervalSec=0
-${guard.unit}
+${diskGuard.unit}
 [Service]
 Type=notify
 User=etcd
 Group=etcd
 EnvironmentFile=${layout.confFile}
-${guard.service}ExecStart=${quoteUnitWord(binary)}
+${diskGuard.service}ExecStart=${quoteUnitWord(binary)}
 Restart=always
 RestartSec=2s
 # etcd reports ready once it has joined a quorum; until then it waits for the others.
