@@ -58,14 +58,14 @@ export async function fetchArchive(
       why: t`Release archives exist for macOS, Windows, and Linux on amd64, arm64, ppc64le and s390x.`,
     });
   }
-  const name = `etcd-v${release.version}-${system}-${goArch}`;
-  const fileName = `${name}.${system === 'linux' ? 'tar.gz' : 'zip'}`;
-  const base = toMirror(`${release.baseUrl}/v${release.version}`, process.env);
+  const releaseName = `etcd-v${release.version}-${system}-${goArch}`;
+  const fileName = `${releaseName}.${system === 'linux' ? 'tar.gz' : 'zip'}`;
+  const releaseUrl = toMirror(`${release.baseUrl}/v${release.version}`, process.env);
   emit({ type: 'note', text: t`Downloading the official release ${fileName}.` });
-  const expectedSum = findChecksum(await fetchText(`${base}/SHA256SUMS`, { signal }), fileName);
+  const expectedSum = findChecksum(await fetchText(`${releaseUrl}/SHA256SUMS`, { signal }), fileName);
   if (expectedSum === undefined)
     throw new WizardError('install', t`SHA256SUMS for etcd ${release.version} does not list ${fileName}.`);
-  const archive = await download(`${base}/${fileName}`, { signal });
+  const archive = await download(`${releaseUrl}/${fileName}`, { signal });
   const actualSum = sha256(archive);
   if (actualSum !== expectedSum)
     throw new WizardError('install', t`${fileName} does not match its checksum in SHA256SUMS.`, {
@@ -73,12 +73,12 @@ export async function fetchArchive(
     });
   const file = join(folder, fileName);
   await writeFile(file, archive);
-  return unpack(file, `${name}/${program}${system === 'windows' ? '.exe' : ''}`, folder);
+  return unpack(file, `${releaseName}/${program}${system === 'windows' ? '.exe' : ''}`, folder);
 }
 
 /**
  * Takes etcdctl from the archive that a cluster's hosts were installed from.
- * @returns its path below `folder`; undefined if no such archive is on this computer and fits it
+ * @returns its path below `folder`; undefined if this computer has no such archive for its own platform
  * @throws WizardError `install`
  */
 export async function unpackClusterEtcdctl(
@@ -88,9 +88,11 @@ export async function unpackClusterEtcdctl(
   const goArch = GO_ARCH[arch()] as ReleasedArch;
   const usedArchive = archives[goArch];
   if (process.platform !== 'linux' || usedArchive?.version !== version) return undefined;
+  // The archive is in the download cache, or at the path that the profile named.
   for (const path of [join(cacheDir, 'archives', `${usedArchive.sha256}.tar.gz`), expandHome(usedArchive.source)]) {
     const read = await readRegularFile(path, MAX_ARCHIVE_BYTES).catch(() => undefined);
     if (read === undefined || sha256(read.bytes) !== usedArchive.sha256) continue;
+    // `top` is the archive's top-level folder.
     const { top } = await readArchive(read.bytes, goArch);
     const file = join(folder, 'etcd.tar.gz');
     await writeFile(file, read.bytes);
@@ -108,7 +110,7 @@ async function unpack(file: string, pathInArchive: string, folder: string): Prom
   const options = [file.endsWith('.gz') ? '-xzf' : '-xf', file, '-C', folder, '--no-same-owner', pathInArchive];
   await promisify(execFile)(getTar(), options, { env: buildChildEnvironment() }).catch((cause: { stderr?: string }) => {
     throw new WizardError('install', t`Could not unpack the release archive.`, {
-      // gzip begins with an empty line.
+      // Only the first line of text: gzip's messages begin with an empty line.
       why: cause.stderr?.trim().split('\n')[0],
       cause,
     });

@@ -46,11 +46,12 @@ interface Runner {
 }
 
 async function downloadWithOwnLists(folder: string, rootOptions: readonly string[], runner: Runner): Promise<void> {
-  const state = join(folder, 'apt');
-  for (const each of ['lists/partial', 'cache/archives/partial']) await mkdir(join(state, each), { recursive: true });
+  const aptFolder = join(folder, 'apt');
+  for (const each of ['lists/partial', 'cache/archives/partial'])
+    await mkdir(join(aptFolder, each), { recursive: true });
   const privateListOptions = [
-    `Dir::State::Lists=${state}/lists`,
-    `Dir::Cache=${state}/cache`,
+    `Dir::State::Lists=${aptFolder}/lists`,
+    `Dir::Cache=${aptFolder}/cache`,
     // Only the index of packages is needed.
     'Acquire::Languages=none',
     'Acquire::IndexTargets::deb::Contents-deb::DefaultEnabled=false',
@@ -78,6 +79,7 @@ async function downloadWithOwnLists(folder: string, rootOptions: readonly string
 
 const createInstallError = (what: string, output: string) =>
   new WizardError('install', what, {
+    // The first of apt's errors and warnings.
     why: output
       .split('\n')
       .filter((line) => /^(E|Err|W):?/.test(line))

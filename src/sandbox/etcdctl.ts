@@ -15,7 +15,7 @@ import { keepProgram } from './keep-program.ts';
 export interface FindEtcdctlOptions {
   /** The wizard's cache folder; etcdctl is kept in `etcdctl/` below it. */
   cacheDir: string;
-  /** PATH */
+  /** The value of the PATH variable. */
   path: string;
   emit: Emit;
   signal: AbortSignal;
@@ -25,11 +25,15 @@ export interface FindEtcdctlOptions {
   archives?: Resolved['archives'];
 }
 
-/** @returns the folder that holds it; undefined if it is on the PATH. @throws WizardError `install`, `state` */
+/**
+ * @returns the folder that holds etcdctl; undefined if it is on the PATH
+ * @throws WizardError `install`, `state`
+ */
 export async function findEtcdctl(options: FindEtcdctlOptions): Promise<string | undefined> {
   const { cacheDir, path, release, emit, signal } = options;
   if ((await findFolderWithEtcdctl(path.split(delimiter).filter(isAbsolute))) !== undefined) return undefined;
   const cacheFolder = join(cacheDir, 'etcdctl');
+  // Cached folders are named VERSION-ARCH. Those that begin with a dot are unfinished downloads.
   const cachedNames = (await readdir(cacheFolder).catch(() => [])).filter((name) => !name.startsWith('.'));
   const findCached = (prefix: string) =>
     findFolderWithEtcdctl(cachedNames.filter((name) => name.startsWith(prefix)).map((name) => join(cacheFolder, name)));
@@ -38,7 +42,7 @@ export async function findEtcdctl(options: FindEtcdctlOptions): Promise<string |
   try {
     return await installEtcdctl(cacheFolder, options);
   } catch (thrown) {
-    // Most commands work across versions, which is better than no shell while offline.
+    // Most commands work across versions, so another version is better than none while offline.
     const anyVersionFolder = await findCached('');
     if (anyVersionFolder === undefined || signal.aborted || !(thrown instanceof WizardError)) throw thrown;
     emit({
