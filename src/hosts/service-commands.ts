@@ -42,7 +42,7 @@ function quoteScript(script: string): string {
   return quoteForPowerShell(`printf '${format}' | sh`);
 }
 
-/** The host as `--ssh` takes it. */
+/** Formats `[user@]host[:port]`, as etcd-wizard's option `--ssh` takes it. */
 export function formatLogin({ address, ssh: { user, host = address, port } }: HostLogin): string {
   const name = host.includes(':') && port !== undefined ? `[${host}]` : host;
   return `${user === undefined ? '' : `${user}@`}${name}${port === undefined ? '' : `:${port}`}`;
@@ -56,6 +56,7 @@ export function listRouteOptions({ identityFile, jump }: SshSettings): string[] 
   return words;
 }
 
+/** Prefixes each command with sudo or doas, unless the login is root already. */
 export function toRootCommands(
   { privilege }: { privilege: Privilege | undefined },
   commands: readonly string[],

@@ -4,7 +4,7 @@ import { unlessAborted } from '../base/parallel.ts';
 export class Slots {
   #limit: number;
   #taken = 0;
-  /** Each checks again whether there is a free slot. */
+  /** Callbacks that wake the waiting tasks, which then check again for a free slot. */
   #waiting: (() => void)[] = [];
 
   constructor(limit: number) {
@@ -33,6 +33,6 @@ export class Slots {
 
   leave(): void {
     this.#taken--;
-    for (const check of this.#waiting.splice(0)) check();
+    for (const wake of this.#waiting.splice(0)) wake();
   }
 }

@@ -19,8 +19,8 @@ interface ReadContext {
   home: string;
   /** Folder of relative Includes. */
   base: string;
-  /** Whether the lines after a `Host` or `Match` line apply. */
-  matches(keyword: string, patterns: readonly string[], place: string): boolean;
+  /** Whether the lines after a `Host` or `Match` line apply. `location` is that line's `FILE:LINE`, for messages. */
+  matches(keyword: string, patterns: readonly string[], location: string): boolean;
 }
 
 /** @param notes gets the skipped parts of the configuration, a sentence each */
@@ -28,28 +28,34 @@ export function readConfigFiles(
   alias: string,
   home: string,
   notes: string[],
-  system = '/etc/ssh/ssh_config',
+  systemFile = '/etc/ssh/ssh_config',
 ): ConfigLine[] {
-  const matches: ReadContext['matches'] = (keyword, patterns, place) => {
+  const matches: ReadContext['matches'] = (keyword, patterns, location) => {
     if (keyword === 'host') return matchesPatterns(patterns, alias);
     if (patterns.join(' ').toLowerCase() === 'all') return true;
-    notes.push(t`${place}: skipped "Match" because ssh is not installed to evaluate it.`);
+    notes.push(t`${location}: skipped "Match" because ssh is not installed to evaluate it.`);
     return false;
   };
   const lines = [
     ...readFile(join(home, '.ssh', 'config'), { base: join(home, '.ssh'), home, matches }),
-    ...readFile(system, { base: dirname(system), home, matches }),
+    ...readFile(systemFile, { base: dirname(systemFile), home, matches }),
   ];
   // As in ssh, the first ProxyJump or ProxyCommand overrides all later ones of both kinds. "ProxyCommand none" does so
   // too, but "ProxyJump none" does not override a ProxyCommand.
-  const jump = lines.find(([keyword]) => keyword === 'proxyjump');
-  const proxy = lines.find((line) => line[0] === 'proxycommand' || (line === jump && line[1].toLowerCase() !== 'none'));
-  return lines.filter((line) => !/^proxy(jump|command)$/.test(line[0]) || line === proxy);
+  const firstJump = lines.find(([keyword]) => keyword === 'proxyjump');
+  const effectiveProxy = lines.find((line) => {
+    const [keyword, value] = line;
+    return keyword === 'proxycommand' || (line === firstJump && value.toLowerCase() !== 'none');
+  });
+  const isProxyLine = ([keyword]: ConfigLine) => /^proxy(jump|command)$/.test(keyword);
+  return lines.filter((line) => !isProxyLine(line) || line === effectiveProxy);
 }
 
 /** Names on Host lines of ~/.ssh/config and its Includes, in their order, without patterns. */
 export function listHostAliases(home: string): string[] {
   const aliases = new Set<string>();
+  // The files are read only for this callback, which collects the names. It accepts every block, so that all Includes
+  // are followed.
   const matches: ReadContext['matches'] = (keyword, patterns) => {
     if (keyword === 'host') for (const pattern of patterns) if (!/[*?!]/.test(pattern)) aliases.add(pattern);
     return true;
@@ -79,8 +85,8 @@ function readFile(file: string, context: ReadContext, depth = 0): ConfigLine[] {
 function splitWords(raw: string): string[] {
   const line = raw.trim().replace(/^(\w+)\s*=\s*/, '$1 ');
   const words = line.match(/(?:"[^"]*"|'[^']*'|\\[\\"' ]|\S)+/g) ?? [];
-  const comment = words.findIndex((word) => word.startsWith('#'));
-  return (comment < 0 ? words : words.slice(0, comment)).map((word) =>
+  const commentStart = words.findIndex((word) => word.startsWith('#'));
+  return (commentStart < 0 ? words : words.slice(0, commentStart)).map((word) =>
     word.replace(/"([^"]*)"|'([^']*)'|\\([\\"' ])/g, (_, double, single, escaped) => double ?? single ?? escaped),
   );
 }

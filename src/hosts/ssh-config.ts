@@ -1,4 +1,7 @@
-/** Reads a host's configuration from `ssh -G`, which evaluates every keyword and Match; without an ssh command from the files. */
+/**
+ * Reads a host's SSH configuration with `ssh -G`, which evaluates every keyword and Match. If ssh is not installed, the
+ * files are parsed instead.
+ */
 
 import { execFile } from 'node:child_process';
 import { statSync } from 'node:fs';
@@ -44,7 +47,10 @@ export async function readSshConfig(query: ConfigQuery, environment: NodeJS.Proc
   return { values: new Map(lines.toReversed()), identityFiles, notes };
 }
 
-/** The last arguments of ssh, for this host as the user's own `ssh HOST` reaches it. */
+/**
+ * The arguments that end an ssh command line and select this host, with the same configuration as the user's own `ssh
+ * HOST`.
+ */
 export function listHostArguments({ alias, user, port }: ConfigQuery, home: string): string[] {
   const file = join(home, '.ssh', 'config');
   return [
@@ -57,6 +63,7 @@ export function listHostArguments({ alias, user, port }: ConfigQuery, home: stri
   ];
 }
 
+/** @returns undefined if ssh cannot be started, or would read the alias as an option */
 async function runSshG(
   query: ConfigQuery,
   home: string,
@@ -89,6 +96,8 @@ function parseLine(line: string, home: string): ConfigLine {
   const [, keyword = '', value = ''] = /^(\S+) (.*)$/.exec(line) ?? [];
   if (!/^(identityagent|userknownhostsfile|revokedhostkeys)$/i.test(keyword))
     return [keyword.toLowerCase(), value.trim()];
+  // Only the three keywords above have expanded paths. The value is split before each path in the account's home
+  // folder, and those paths are moved to HOME unless they are below it already.
   const accountHome = `${userInfo().homedir}/`;
   const [first = '', ...pathsInAccountHome] = ` ${value}`.split(` ${accountHome}`);
   const relocatedPaths = pathsInAccountHome.map((rest) =>
@@ -108,6 +117,7 @@ const PATH_START = /^(?:[/~%$]|[a-z]:[\\/]|__PROGRAMDATA__)/i;
 export function splitPaths(value: string, expand: (path: string) => string): string[] {
   const words = value.split(' ');
   const joinPath = (start: number, end: number) => expand(words.slice(start, end).join(' '));
+  // The index after the longest run of words from `start` that names an existing file; 0 if there is none.
   const findFileEnd = (start: number) =>
     words.findLastIndex((_, last) => last >= start && isFile(joinPath(start, last + 1))) + 1;
   const paths: string[] = [];

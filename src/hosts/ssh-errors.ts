@@ -115,6 +115,7 @@ function explain(
   return [t`${message} (during the ${STAGES[stage]}).`];
 }
 
+/** The error for a connection that ended while in use. `detail` is the connection's last error message, if any. */
 export function createLostError(target: SshTarget, step: string | undefined, detail: string | undefined): WizardError {
   return new WizardError('connect', t`The connection to ${target.host} (${formatEndpoint(target)}) was lost.`, {
     host: target.host,

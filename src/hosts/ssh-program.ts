@@ -32,13 +32,15 @@ const MASTER_EXIT_WAIT_MS = 500;
 export interface ProgramLogin {
   target: SshTarget;
   query: ConfigQuery;
-  /** As in the profile. */
+  /** The key and the jump host, as the cluster's profile names them. */
   identityFile?: string | undefined;
   jump?: string | undefined;
   environment: NodeJS.ProcessEnv;
+  /** The path of etcd-wizard's own known_hosts file. */
   ownKnownHosts: string;
   acceptNewHostKeys: boolean;
   signal: AbortSignal | undefined;
+  /** Tells the user what the login is waiting for. */
   onWait: (reason: string) => void;
 }
 
@@ -63,14 +65,15 @@ export async function needsSshProgram({ target, environment }: ProgramLogin): Pr
  * or mix other text into the output that is parsed here. scp disables most of them too.
  */
 const LOGIN_OPTIONS = {
-  // Ends tunnels, too. With ExitOnForwardFailure, a port that the user's own ssh has in use would end the login.
+  // Drops the user's port forwardings and tunnels. With ExitOnForwardFailure, a port that the user's own ssh has in
+  // use would end the login.
   ClearAllForwardings: 'yes',
   LogLevel: 'INFO',
   PermitLocalCommand: 'no',
   UpdateHostKeys: 'no',
   VisualHostKey: 'no',
 };
-/** The same for options that older releases refuse: given only where ssh lists them itself. */
+/** More such overrides, which older releases of ssh refuse. Each is passed only if `ssh -G` lists it. */
 const NEWER_LOGIN_OPTIONS = { ForkAfterAuthentication: 'no', ChannelTimeout: 'none' };
 
 /**
@@ -86,12 +89,13 @@ export async function loginWithSsh(login: ProgramLogin, knownHosts?: string): Pr
   const environment = dropSecretVariables(login.environment);
   const folder = await mkdtemp(join(tmpdir(), 'etcd-wizard-ssh-'));
   const socket = join(folder, 's');
-  const host = listHostArguments(query, environment.HOME ?? userInfo().homedir);
+  const hostArguments = listHostArguments(query, environment.HOME ?? userInfo().homedir);
   const { values } = await readSshConfig(query, environment);
   const supportedNewerOptions = Object.entries(NEWER_LOGIN_OPTIONS).filter(([name]) => values.has(name.toLowerCase()));
   const hasCustomKnownHosts = knownHosts !== undefined;
   const customKnownHostsFile = join(folder, 'known_hosts');
   if (hasCustomKnownHosts) await writeFile(customKnownHostsFile, knownHosts);
+  // ssh takes the paths as one value, and expands %-tokens in them.
   const knownHostsFiles = (
     hasCustomKnownHosts ? [customKnownHostsFile] : [login.ownKnownHosts, ...target.knownHostsFiles]
   )
@@ -113,7 +117,7 @@ export async function loginWithSsh(login: ProgramLogin, knownHosts?: string): Pr
       }),
       ...(identityFile === undefined ? [] : ['-i', identityFile]),
       ...(jump === undefined ? [] : ['-J', jump]),
-      ...host,
+      ...hostArguments,
     ],
     { env: environment, stdio: ['ignore', 'ignore', 'pipe'] },
   );
@@ -126,6 +130,7 @@ export async function loginWithSsh(login: ProgramLogin, knownHosts?: string): Pr
   master.once('close', () => void rm(folder, { recursive: true, force: true }));
   const began = performance.now();
   let hasShownHint = false;
+  // The master creates its control socket once it has logged in.
   while (!existsSync(socket)) {
     const elapsed = performance.now() - began;
     if (error !== undefined || hasExited(master) || elapsed > LOGIN_TIMEOUT_MS) {
@@ -154,6 +159,8 @@ export async function loginWithSsh(login: ProgramLogin, knownHosts?: string): Pr
 type SharingProcess = ChildProcessByStdio<Writable, Readable, Readable>;
 
 /**
+ * Builds the connection whose commands and dials all go through the master.
+ * @param run starts another ssh that shares the master's connection
  * @param folder for ssh's own log during a command
  * @param masterLog output of the master, which names the reason for a refused dial
  */
@@ -176,7 +183,8 @@ function shareLogin(
       }).then(async (code) => {
         const sshLog = await readFile(log, 'utf8').catch(() => '');
         await rm(log, { force: true });
-        // ssh has the command's status, or 255 for its own failure.
+        // ssh exits with the command's status, or with 255 for its own failure. A 255 is the command's own if ssh logged
+        // nothing and the master stays alive.
         if (code !== SSH_FAILED || (sshLog === '' && !(await exitsSoon(master)))) return { code };
         throw /session request failed/.test(sshLog) ? new ChannelRefused(sshLog) : createLostError();
       });
@@ -213,7 +221,7 @@ function shareLogin(
           finish();
           child.stdin.on('error', () => undefined);
           const channel = Duplex.from({ readable: child.stdout, writable: child.stdin });
-          channel.on('error', () => undefined); // destroy() is one here, unlike on other sockets
+          channel.on('error', () => undefined); // unlike a socket, this stream emits an error on destroy()
           channel.once('close', () => child.kill());
           resolve(channel);
         });

@@ -27,7 +27,7 @@ export interface SshTarget {
   hostname: string;
   port: number;
   user: string;
-  /** The profile names no user, so the local one is assumed, which may be wrong. */
+  /** Neither the profile nor the SSH configuration names another user than the local one, which may be wrong. */
   isUserAssumed: boolean;
   identityFiles: IdentityFile[];
   /** Use only the identity files, no other keys of the agent. */
@@ -53,6 +53,7 @@ export interface SshTarget {
   knownHostsFiles: string[];
   /** Lists keys that no host may have. */
   revokedKeysFile?: string;
+  /** The parts of the SSH configuration that were skipped, a sentence each. */
   notes: string[];
 }
 
@@ -116,7 +117,8 @@ export async function resolveTarget(
     notes: config.notes,
   };
   const proxyCommand = values.get('proxycommand') ?? 'none';
-  if (settings.jump === undefined && !values.has('proxyjump') && proxyCommand !== 'none') {
+  const hasJumpSetting = settings.jump !== undefined || values.has('proxyjump');
+  if (!hasJumpSetting && proxyCommand !== 'none') {
     throw new WizardError(
       'unsupported',
       t`${host} is reached through a ProxyCommand, which etcd-wizard does not run.`,
@@ -130,7 +132,7 @@ export async function resolveTarget(
   const expand = (path: string) => expandPath(path, { home, localUser, alias, target, environment });
   target.agent = resolveAgent(values.get('identityagent'), environment, expand);
   target.identityFiles = listIdentityFiles(settings, config.identityFiles.map(expand), target, home, expand);
-  const ssh = join(home, '.ssh');
+  const sshFolder = join(home, '.ssh');
   const listFiles = (keyword: string, defaults: string[]) => {
     const value = values.get(keyword);
     if (value === undefined) return defaults;
@@ -139,14 +141,14 @@ export async function resolveTarget(
   const revokedKeysFile = values.get('revokedhostkeys');
   if (revokedKeysFile !== undefined && revokedKeysFile !== 'none') target.revokedKeysFile = expand(revokedKeysFile);
   target.knownHostsFiles = [
-    ...listFiles('userknownhostsfile', [join(ssh, 'known_hosts'), join(ssh, 'known_hosts2')]),
+    ...listFiles('userknownhostsfile', [join(sshFolder, 'known_hosts'), join(sshFolder, 'known_hosts2')]),
     ...listFiles('globalknownhostsfile', ['/etc/ssh/ssh_known_hosts', '/etc/ssh/ssh_known_hosts2']),
   ];
   return target;
 }
 
 /**
- * `[user@]host[:port]` as ssh settings; a bare name is an alias that ~/.ssh/config may explain.
+ * Parses one jump host, `[user@]host[:port]`. The host may be an alias from ~/.ssh/config.
  * @throws WizardError `usage` for `user:password@host`, before any program gets it as an argument
  */
 export function parseHop(hop: string): { host: string; user?: string; port?: number } {
@@ -193,7 +195,8 @@ function listIdentityFiles(
   expand: (path: string) => string,
 ): IdentityFile[] {
   const defaults = DEFAULT_KEYS.map((name) => join(home, '.ssh', name));
-  // `ssh -G` lists the default keys as if they were configured, RSA first; they come last and in our order.
+  // `ssh -G` lists the default keys as if they were configured, RSA first; here they come last, in the
+  // order of DEFAULT_KEYS.
   const isDefault = (path: string) => path.startsWith(join(home, '.ssh', 'id_'));
   const files: IdentityFile[] = [];
   const add = (path: string, from: IdentityFile['from']) => {
@@ -202,7 +205,8 @@ function listIdentityFiles(
   if (settings.identityFile !== undefined) add(expand(settings.identityFile), 'profile');
   for (const path of configured) if (!isDefault(path)) add(path, 'config');
   const hasNamedKey = settings.identityFile !== undefined || configured.length > 0;
-  for (const path of defaults) if (!identitiesOnly || !hasNamedKey || configured.includes(path)) add(path, 'default');
+  const triesAllDefaults = !identitiesOnly || !hasNamedKey;
+  for (const path of defaults) if (triesAllDefaults || configured.includes(path)) add(path, 'default');
   return files;
 }
 

@@ -1,6 +1,7 @@
 /**
  * The `Transport` over one SSH connection. It limits the number of open channels, finds out how to become root, and
- * checks and supplies the sudo password.
+ * checks and supplies the sudo password. If sudo needs a password, scripts that were announced in advance run in a
+ * "batch": one root shell, so that sudo checks the password only once.
  */
 
 import { setMaxListeners } from 'node:events';
@@ -42,7 +43,7 @@ import {
 
 /** sshd's default MaxSessions is 10. Two are left free. */
 const MAX_SESSIONS = 8;
-/** Pending dials. sshd does not limit open ones. */
+/** Limit for dials (TCP connections from the host) that are still being opened. sshd does not limit open ones. */
 const MAX_DIALS = 8;
 const DIAL_TIMEOUT_MS = 5_000;
 const PASSWORD_TRIES = 3;
@@ -75,6 +76,7 @@ export class SshTransport implements Transport {
   /** Scripts for the next batch. */
   #announced: AnnouncedScript[] = [];
   #batch: Batch | undefined;
+  /** The connection's last error message. */
   #lossReason: string | undefined;
   #closed = false;
   readonly #account: Account;
@@ -173,8 +175,10 @@ export class SshTransport implements Transport {
   async #runWithPassword(password: string, script: string, options: ExecOptions): Promise<ExecResult> {
     if (this.#announced.some((each) => isCommandOf(each, script, options))) {
       const scripts = this.#announced.splice(0);
+      // A batch saves nothing for a single script.
       if (scripts.length > 1) this.#openBatch(password, scripts);
     }
+    // The result is undefined if there is no batch, or if it cannot run this script.
     const result = await this.#batch?.exec(script, options);
     return result ?? this.#runScript(script, options, 'sudo-password', password);
   }
@@ -194,7 +198,7 @@ export class SshTransport implements Transport {
   #openBatch(password: string, scripts: readonly AnnouncedScript[]): Batch {
     this.#batch?.end();
     this.#batch = new Batch(this.host, scripts, (script, options, onStart) => {
-      // Not a copy: the batch updates the label for each script.
+      // `options` is changed in place, because the batch updates its label for each script.
       options.input = prependPassword(password, options.input);
       return this.#run(buildCommandLine(script, [], 'sudo-password'), options, onStart);
     });
@@ -292,6 +296,7 @@ export class SshTransport implements Transport {
       const output = stderr.toString('utf8');
       if (!isWrongPassword(output) || presetPassword !== undefined || tries >= PASSWORD_TRIES)
         throw createSudoError(this.#account, findSudoRefusal(output) ?? output);
+      // The next prompt is a retry only if the user answered this one, and not if the login password was tried.
       wrongPassword = loginPassword === undefined ? password : undefined;
       loginPassword = undefined;
     }
@@ -305,6 +310,7 @@ export class SshTransport implements Transport {
     return this.#run(check, { ...options, input: prependPassword(password) });
   }
 
+  /** Throws if sudo refused to start the script. sudo then exits with 1, and prints only on standard error. */
   #assertNotRefused(result: ExecResult): ExecResult {
     const refusal =
       result.code === 1 && result.stdout.length === 0 ? findSudoRefusal(result.stderr.toString('utf8')) : undefined;

@@ -1,4 +1,7 @@
-/** The interface for all commands and dials on hosts, implemented for SSH and for this machine. */
+/**
+ * The interface for running commands on a host, and for opening TCP connections from it ("dials"). It is implemented
+ * for SSH and for this computer.
+ */
 
 import type { Duplex } from 'node:stream';
 import type { ChangedHostKey } from '../base/changed-host-keys.ts';
@@ -19,7 +22,7 @@ export interface ExecOptions {
   /** Milliseconds; default 60 000. */
   timeoutMs?: number;
   signal?: AbortSignal;
-  /** Gets each line that is not blank as it arrives; raw. */
+  /** Receives each line that is not blank as it arrives, with any control characters still in it. */
   onLine?: (line: string, stream: 'stdout' | 'stderr') => void;
   /** Gets standard output as it arrives, which is not collected then. @throws to end the command */
   onData?: (bytes: Buffer) => void;
@@ -39,7 +42,7 @@ export interface ExecResult {
 
 /** A privileged script that is about to run. See {@link Transport.announce}. */
 export interface AnnouncedScript {
-  /** As `exec` gets it. */
+  /** The same text that will be passed to `exec`. */
   script: string;
   /** If `script` is the loader boot.sh: the script that it will read from its input. */
   loads?: string;
@@ -81,7 +84,7 @@ export interface Transport {
 /** A failed dial. `prohibited`: a host's sshd forbids forwarding, so the result is unknown. */
 export class DialError extends Error {
   readonly reason: 'refused' | 'timeout' | 'prohibited' | 'unresolved' | 'unreachable' | 'closed';
-  /** Node's, such as ECONNREFUSED; absent for a dial from another host. */
+  /** Node's error code, such as ECONNREFUSED; absent for a dial from another host. */
   readonly code: string | undefined;
   constructor(reason: DialError['reason'], message: string, code?: string) {
     super(message);
@@ -94,12 +97,16 @@ export class DialError extends Error {
 /** Accepts the offer to install the user's SSH key after the login, or declines it without an argument. */
 export type AnswerKeyOffer = (onInstalled?: (result: KeyInstallation) => void) => void;
 
+/** The prompts that a login may need. The user interface implements them. */
 export interface ConnectQuestions {
   /** Keys of several hosts may be asked about at once, because one page shows them all. */
   groupsHostKeys?: true;
   /** An unknown host key; true accepts it and stores it in the wizard's own known_hosts. */
   acceptHostKey(key: { host: string; address: string; type: string; fingerprint: string }): Promise<boolean>;
-  /** A changed host key; true trusts it in place of the old ones. Absent where no person can be asked: no flag answers it. */
+  /**
+   * Asks about a changed host key; true trusts it in place of the old ones. Absent in non-interactive runs, because no
+   * flag may answer this.
+   */
   replaceHostKey?(key: ChangedHostKey): Promise<boolean>;
   /**
    * Asks for a secret, once for each `id`. It is kept in memory only. `mayBeEmpty`: an empty answer is valid, as the prompt explains.
@@ -120,17 +127,18 @@ export interface ConnectQuestions {
       | 'notify-secret'
       | 'copy-login';
     prompt: string;
+    /** The previous answer was wrong. */
     retry: boolean;
     mayBeEmpty?: boolean;
     /** The secret is being chosen, so no earlier answer counts. */
     isNew?: true;
-    /** For a secret that the user may do without: what the choice means. */
+    /** Set if the secret is optional: explains the choice to the user. */
     offer?: { title: string; text: readonly string[] };
     /** A command that makes the secret unnecessary. */
     hint?: { text: string; command: string };
     /** Present if an SSH key could replace this password. */
     answerKeyOffer?: AnswerKeyOffer;
-    /** The user expects no changes on the host, so the key is declined by default. */
+    /** The user expects no changes on the host, so the offer to install an SSH key is declined by default. */
     isReadOnly?: true;
   }): Promise<string | undefined>;
   /** The host starts or stops waiting for the password prompts of other hosts. */
@@ -142,7 +150,7 @@ export interface RemoteFile {
   /** Bytes, or a file on that host to copy if it has this SHA-256 (hex). */
   content: Buffer | { copyOf: string; sha256: string };
   mode: number;
-  /** Absent: unchanged (local transport without root). */
+  /** Absent if the owner is not to be set, as on this computer without root. */
   owner?: string;
   group?: string;
 }

@@ -16,12 +16,14 @@ import { resolveTarget, type SshTarget, type TargetOptions } from './ssh-target.
 export interface WithheldHost extends Pick<ProfileHost, 'name' | 'address' | 'ssh'> {
   /** It is still in its cluster's profile. Otherwise, a successor may have its name. */
   isMember: boolean;
+  /** The reason why the host is withheld, for the error. */
   why: string;
   /** How to remove it, or let it back in. */
   next: string[];
 }
 
 interface Login extends Pick<ProfileHost, 'name' | 'address'> {
+  /** The address at which the host was last reached, which may be an earlier one. */
   lastSeen?: { address: string };
 }
 

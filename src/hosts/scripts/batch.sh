@@ -3,10 +3,10 @@
 ## A request is a line `INDEX COUNT SIZE`, then COUNT arguments on a line each, then SIZE bytes of input for the script.
 ## After the script, both output streams get the mark and the exit status. The next request is sent only after that, so
 ## `head` cannot read into it.
-##
-## `run SCRIPT FRAME`: FRAME is the script that boot.sh loads, or empty.
+## The mark is a text by which the caller recognizes the end of a script's output. A bad request exits with 71.
 
-## run SCRIPT FRAME: FRAME is what boot.sh loads, or empty.
+## `run SCRIPT FRAME`: serves one request. For a long script, SCRIPT is the loader boot.sh, and FRAME is the long script
+## in the form that the loader reads from its input. Otherwise FRAME is empty.
 run() {
   script=$1 frame=$2
   set --
@@ -29,6 +29,7 @@ run() {
   printf '@MARK@ %s\n' "$code" >&2
 }
 
+## `used` lists the indexes of the scripts that have already run.
 used=
 while read -r index count size; do
   case "$used " in *" $index "*) exit 71 ;; esac

@@ -1,6 +1,8 @@
 ## `block_devices FOLDER SOURCE`: prints the names by which the kernel logs errors of the storage below a folder: its partition, that
 ## disk, the members of a device-mapper or RAID device, and the controller of an SD card. SOURCE is the folder's mount source, for file
 ## systems without a device number of their own (Btrfs). Prints nothing if no block device is known.
+## `block_names SYS_FOLDER` is its helper: it prints the names for one device in /sys, and for the devices it is built
+## on.
 block_names() (
   at=$(readlink -f "$1") && [ -d "$at" ] || exit 1
   printf '%s ' "${at##*/}"

@@ -4,15 +4,17 @@
 . ./shell-helpers.sh
 
 programs=$1 usual=$2 instance=$3 units=
+## `send FILE`: prints the first 64 kB of a file as base64.
 send() { [ -f "$1" ] && say text "$1" && head -c 65536 "$1" 2>/dev/null | base64; }
 read_parent() { sed -n 's/^PPid:[[:space:]]*//p' "$1/status" 2>/dev/null; }
-## The values stay on the host, because they may be secrets.
+## Prints only the names of a process's environment variables, because their values may be secrets.
 list_variable_names() { { tr '\n\0' ' \n' <"$1/environ"; } 2>/dev/null | sed -n 's/^\([A-Z][A-Z0-9_]*\)=.*/\1/p' | tr '\n' ' '; }
 
 printf '@etcd-wizard-facts\n'
 for dir in $(grep -lsE "$programs" /proc/[0-9]*/cmdline | head -n 500); do
   dir=${dir%/cmdline}
   parent=$(read_parent "$dir")
+  ## `root` stays empty unless the process has another root folder, as in a container.
   root=
   [ ! -e "$dir/root/" ] || [ "$dir/root/" -ef / ] || root=$dir/root
   say process "${dir##*/}" "$parent" "$(cat "/proc/$parent/comm" 2>/dev/null)" "$(stat -c %U "$dir" 2>/dev/null)" \
@@ -64,6 +66,7 @@ report_openrc_service() {
   send "/etc/conf.d/$1"
 }
 
+## Without the name of a usual service, the caller wants only the processes.
 if [ -z "$usual" ]; then
   :
 elif [ -d /run/systemd/system ]; then

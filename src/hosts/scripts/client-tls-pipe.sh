@@ -1,4 +1,5 @@
-## Arguments: an account's name, user id, group id and groups (all empty for this session's), then those of `openssl s_client`.
+## Arguments: an account's name, user id, group id and groups (all empty to stay the current user), then the
+## arguments of `openssl s_client`.
 ## Connects standard input and output to a TLS server. The key stays on the host, and is opened by that account.
 user=$1 uid=$2 gid=$3 groups=$4
 shift 4

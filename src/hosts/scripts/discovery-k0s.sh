@@ -1,6 +1,7 @@
 ## Part of discovery.sh: reports a k0s controller that has its own etcd, running or not. Uses the functions of
 ## discovery-rancher.sh.
 
+## `launch` is the text of the service's start command, which `split_launch` and `read_option` parse.
 launch= k0s_init=
 if [ -d /run/systemd/system ] && [ -e /etc/systemd/system/k0scontroller.service ]; then
   k0s_init=systemd launch=$(systemctl show -p ExecStart k0scontroller.service 2>/dev/null)

@@ -1,6 +1,8 @@
 ## Part of discovery-services.sh: functions that find the unit files, settings files and etcd programs which a service's
 ## next start would use. They use only shell built-ins where they can, because every plan runs this on every host.
 
+## `launch_files` lists the files scanned so far, and `launch_programs` the etcd programs that they start. The variables
+## `asked_*` hold the caller's questions (see facts.sh). `text` and `settings` queue a file for the report.
 launch_files= launch_programs=
 # In the order of precedence (systemd.unit).
 UNIT_FOLDERS='/etc/systemd/system.control
@@ -18,6 +20,7 @@ UNIT_FOLDERS='/etc/systemd/system.control
 note_word() {
   case $2 in *config-file | ETCD_CONFIG_FILE) case $1 in /*) has_line "$asked_files" "$1" || text "$1" ;; esac ;; esac
   [ "$is_command" ] || return 0
+  ## systemd allows one of these characters as a prefix of the program in ExecStart.
   case ${1#[-@+!:]} in
     /*/etcd | /*/etcd[0-9]* | /*/etcd-[v0-9]*) has_line "$launch_programs" "${1#[-@+!:]}" || launch_programs=$launch_programs$NL${1#[-@+!:]} ;;
   esac
@@ -29,6 +32,7 @@ scan_file() {
   if [ ! -e "$1" ]; then hidden "$1" || say missing "$1"; return 0; fi
   [ -f "$1" ] && [ -r "$1" ] || return 0
   [ -n "$asked_discover" ] || has_line "$asked_files" "$1" || text "$1"
+  ## `loaded` collects the environment files that this file loads. They are scanned afterwards.
   loaded= rows=0
   while [ $((rows += 1)) -le 2000 ] && { IFS=" $TAB" read -r row || [ -n "$row" ]; }; do
     is_command=
@@ -52,6 +56,8 @@ scan_file() {
 }
 # list_unit_files UNIT LOADED...: reports the files that systemd will read at its next reload, and sets `unit_files` to them.
 list_unit_files() {
+  ## LOADED are the files that systemd has loaded now. Drop-ins also apply from the unit's `template` (etcd@.service for
+  ## etcd@a.service) and its `family` (etcd-.service for etcd-a.service). Of files with the same name, the first counts.
   unit=$1 names= unit_files= candidates= template=$1 family=$1
   shift
   case $unit in *@*) template=${unit%%@*}@.service ;; esac
@@ -68,6 +74,7 @@ list_unit_files() {
   for path in $candidates "$@"; do
     [ -e "$path" ] && ! has_line "$names" "${path##*/}" || continue
     names=$names$NL${path##*/}
+    ## Prefers the path by which systemd knows the same file.
     for known; do [ "${known##*/}" != "${path##*/}" ] || [ ! "$known" -ef "$path" ] || path=$known; done
     say unitfile "$unit" "$path"
     unit_files=$unit_files$NL$path

@@ -1,6 +1,9 @@
 ## Part of the facts script: functions that report a running etcd, and collect the paths of settings files in `texts`.
 ## discovery-texts.sh prints those files later.
 
+## A line of `texts` is `PATH<tab>PLACE<tab>INSIDE`: the path as etcd sees it, the path at which this script can read
+## the file, and the container or its process (empty for the host). `running_programs` lists the running etcd
+## executables.
 texts= running_programs=
 # text PATH [INSIDE [PLACE]]: adds a file to read, by its path in that process or container.
 text() {
@@ -43,6 +46,7 @@ report_environment() {
 ## `etcd_process`: reports the process whose /proc folder is $dir: its service or container, owner, program, arguments
 ## and variables.
 etcd_process() {
+  ## `container` becomes the container's id, `yes` if the id is unknown, or `machine`. It is empty for a plain process.
   pid=${dir#/proc/} service= container=
   while IFS=: read -r number controllers group; do
     case $group in
@@ -92,6 +96,7 @@ etcd_process() {
   { environment=$(tr '\000' '\n' <"$dir/environ"); } 2>/dev/null
   ## The records are collected first, and printed only if the process still exists afterwards.
   told=$(
+    ## `output` is the file to which etcd's standard error goes, and `limit` its limit of open files.
     output=
     [ -n "$container" ] || [ ! -f "$dir/fd/2" ] || output=$(readlink "$dir/fd/2")
     [ -f "$output" ] || output=
@@ -99,6 +104,7 @@ etcd_process() {
     while read -r key word what soft rest; do
       case "$key $word $what" in 'Max open files') limit=$soft; break ;; esac
     done <"$dir/limits"
+    ## `$#` becomes the number of open files. A pattern that matched nothing is dropped.
     set +f; set -- "$dir"/fd/*
     [ -h "$1" ] || shift
     say etcdprocess "$pid" "$owner" "$service" "$cwd" "$exe" "$container" "$version" "$limit" $# "$output"
@@ -108,6 +114,7 @@ etcd_process() {
       [ "$key" != CapEff: ] || break
     done <"$dir/status"
     read -r line <"$dir/stat"
+    ## The start time is the 20th field after the program's name.
     set -- ${line##*) }
     [ $# -lt 20 ] || { shift 19; say started "$1"; }
     say argv ''; base64 <"$dir/cmdline"

@@ -28,7 +28,8 @@ find_data() {
 # report_rancher SERVICE INIT: reports the server that $launch starts. Returns 1 if it has no etcd.
 report_rancher() {
   split_launch
-  ## "agent" is also a value of a server's option --egress-selector-mode.
+  ## Skips an agent, which has no etcd. The word "server" is tested first, because "agent" is also a value of a
+  ## server's option --egress-selector-mode.
   has_line "$words" server || ! has_line "$words" agent || return 1
   case $1 in rke2*) program=rke2; find_data rke2 RKE2 ;; *) program=k3s; find_data k3s K3S ;; esac
   config=${data%/}/server/db/etcd/config
@@ -48,6 +49,7 @@ report_unit_state() {
   ! starts_at_boot "$1" || say atboot "$1"
 }
 
+## `servers` lists the services reported so far. `k3s` is the process id of a running K3s server (from facts-report.sh).
 servers=
 if [ -d /run/systemd/system ]; then
   for folder in /etc /usr/local/lib /usr/lib; do

@@ -6,6 +6,7 @@
 . ./discovery-launch.sh
 # read_unit PROPERTIES: collects what a unit starts.
 read_unit() {
+  ## PROPERTIES is the output of `systemctl show` for one unit. Its files are added to `all_files`, for `scan_file`.
   id= unit_paths= environment_files=
   for line in $1; do
     case ${line%%=*} in
@@ -22,6 +23,7 @@ read_unit() {
   done
   ! starts_at_boot "$id" || say atboot "$id"
   case $id in *.service) ;; *) return 0 ;; esac
+  ## `asked_launch` lists the services for which the caller wants to know what their next start would use.
   [ -n "$asked_discover" ] || has_line "$asked_launch" "${id%.service}" || return 0
   list_unit_files "$id" $unit_paths
   all_files=$all_files$unit_files$environment_files
@@ -30,6 +32,7 @@ read_unit() {
 # --- services
 IFS=$NL all_files=
 if [ -d /run/systemd/system ]; then
+  ## `found` lists the services whose start command names etcd.
   found=
   if [ -n "$asked_discover" ]; then
     set +f

@@ -2,9 +2,11 @@
 ## may hold a secret are emptied, and a file with a private key is skipped.
 
 # Other settings than folders may hold a secret.
+## Keeps data-dir and wal-dir, whose paths may contain these words, and keeps a backslash that continues a line.
 without_secrets() {
   sed -e '/^[[:space:]"]*\(data\|wal\)-dir"*:/b' -e 's/.*\(password\|secret\).*\\$/\\/I' -e 's/.*\(password\|secret\).*//I'
 }
+## `path` is the name to report, `place` is where this script can read the file, and `inside` identifies its container.
 count=0
 [ -z "$texts" ] || printf '%s\n' "$texts" | while IFS=$TAB read -r path place inside; do
   [ -n "$path" ] || continue
@@ -14,6 +16,7 @@ count=0
   if [ ! -r "$place" ]; then say unread "$path" "$inside"; continue; fi
   # A settings file has no private key.
   if grep -qs 'PRIVATE KEY' "$place"; then continue; fi
+  ## `about` is the modification time and the size.
   about=$(stat -L -c '%Y %s' "$place" 2>/dev/null)
   say text "$path" "$inside" "${about% *}" "${about#* }"
   if [ -s "$place" ] && [ "${about#* }" -le @TEXT@ ]; then without_secrets <"$place"

@@ -10,6 +10,7 @@ set +f
 pods=
 rke2_data=${rke2_data:-/var/lib/rancher/rke2}
 folders="/etc/kubernetes/manifests $rke2_data/agent/pod-manifests"
+## `kubelets` has the process ids of running kubelets. Their options and configuration may name more manifest folders.
 for pid in $kubelets; do
   # Any account or container can name a process kubelet, and must not choose the files that root reads.
   [ "$uid" != 0 ] || { grep -qs '^Uid:[[:space:]]*0[[:space:]]' "/proc/$pid/status" && [ "/proc/$pid/root/" -ef / ]; } || continue
@@ -51,6 +52,8 @@ fi
 set -f
 # read_compose USER TOOL: adds the Compose files of $inspection, and sets compose to the command that created the container.
 read_compose() {
+  ## USER is the owner of a rootless container, or empty. TOOL is docker or podman. `labels` has three tab-separated
+  ## fields: Compose's version, the project's folder, and its files.
   compose=
   labels=$(printf '%s\n' "$inspection" | sed -n "s/^compose$TAB//p" | tail -n 1)
   folder=$(printf '%s\n' "$labels" | cut -f2)
@@ -80,6 +83,7 @@ report_containers() {
     read_compose "$1" "$2"
     say container "$2" "$id" "$1" "$compose"
     printf '%s\n' "$inspection" | grep -E '^(\{|"ETCD_)' | grep -v -E '^"[^=]*(PASSWORD|SECRET)' | base64
+    ## Longest first, as `resolve_mount` needs them. It sets `place` to the host's path of a file in the container.
     mounts=$(printf '%s\n' "$inspection" | sed -n "s/^mount$TAB//p" | awk '{ print length($0) "\t" $0 }' | sort -rn | cut -f2-)
     roots=
     for path in $(printf '%s\n' "$inspection" | grep -E '^(\{"Name|"ETCD_CONFIG_FILE=)' | sed 's/"Config".*//; s/"Image".*//' | tr '"' '\n' | configs); do

@@ -6,21 +6,21 @@
  * They run no program of a container, and as root they read no file that the process itself cannot read.
  */
 
-/** Limits: characters of one text file, and number of files. */
-const TEXT = 65536;
-const TEXTS_LIMIT = 60;
+const MAX_BYTES_PER_FILE = 65536;
+const MAX_FILES = 60;
 
 /**
  * A pattern for grep -E that finds etcd as a word of a command: etcd, etcd3, etcd-v3.5.9, etcd-server and the like,
  * with or without a path. It is inserted between single quotes, hence each `'\''`.
  */
-const WORD = `(.*[/ "'\\''=])?etcd(-?v?[0-9][^ "'\\'']*|-server|-member|-wrapper)?([ "'\\'';:@]|$)`;
+const ETCD_WORD_PATTERN = `(.*[/ "'\\''=])?etcd(-?v?[0-9][^ "'\\'']*|-server|-member|-wrapper)?([ "'\\'';:@]|$)`;
 
 /**
- * Template for the inspection of containers by docker and podman. Only these fields, since labels, annotations and the creating command
- * may have secrets. The output is one JSON object, then a line for each variable and each mount, and one for Compose.
+ * The Go template for `docker inspect` and `podman inspect`. It selects single fields, because labels, annotations and
+ * the creating command may hold secrets. The output is one JSON object, then a line for each variable and each mount,
+ * and one for Compose.
  */
-const INSPECTED = (() => {
+const INSPECT_TEMPLATE = (() => {
   const toJsonFields = (fields: readonly string[]) =>
     fields.map((field) => `"${field.replace(/^.*\./, '')}":{{json .${field}}}`).join(',');
   const stateFields = ['State.Status', 'State.ExitCode', 'State.OOMKilled', 'State.Error', 'State.Pid'];
@@ -55,4 +55,9 @@ const INSPECTED = (() => {
   ].join('');
 })();
 
-export const DISCOVERY_VALUES = { TEXT, TEXTS_LIMIT, WORD, INSPECTED };
+export const DISCOVERY_VALUES = {
+  TEXT: MAX_BYTES_PER_FILE,
+  TEXTS_LIMIT: MAX_FILES,
+  WORD: ETCD_WORD_PATTERN,
+  INSPECTED: INSPECT_TEMPLATE,
+};

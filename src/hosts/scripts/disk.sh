@@ -2,7 +2,7 @@
 ## hosts/disk.ts parses the output.
 ## dd itself reports the time of each write and flush, so its own start-up is not counted. The first report is on
 ## standard output, the others on standard error. If dd reports no times, two lines `CONV HUNDREDTHS WRITES` are printed
-## instead.
+## instead: dd's `conv` option, the time in hundredths of a second, and the number of writes.
 ## It writes at most 92 kB, for about 2 s: each write costs a process, and forty are enough to find slow ones.
 
 set -u
@@ -35,6 +35,7 @@ sample=0
 # Only the first output is read here, to see whether dd reports times: a shell starts another process to read one.
 said=$(write 0 notrunc,$flush 2>&1) || { printf '%s\n' "$said" >&2; exit 1; }
 case $said in *copied,*) said=${said##*records out}; printf '%s\n' "${said#?}"; sample=1 ;; esac
+## `sample` is still 0 if dd reports no times. The fallback at the end then measures instead.
 while [ $sample -gt 0 ] && [ $sample -lt 40 ] && [ $up -lt $end ]; do
   write $sample notrunc,$flush || exit 1
   sample=$((sample + 1))

@@ -3,7 +3,9 @@
 
 STAT_FORMAT='%a %U %G %s %Y:%Z %F'
 known= with_pem= without_key=
-## `examine_all PATHS PUBLIC`, both one a line: fills `known` with `PATH<tab>REAL<tab>STAT` lines, and the two lists of public files.
+## `examine_all PATHS PUBLIC`: both arguments have one path on each line; PUBLIC are certificate, CA and CRL files.
+## Fills `known` with `PATH<tab>REAL<tab>STAT` lines. Of the PUBLIC files, `with_pem` lists those with a PEM block, and
+## `without_key` those without a private key.
 examine_all() {
   IFS=$NL paths=$1
   if [ -n "$2" ]; then
@@ -23,9 +25,11 @@ examine_all() {
   # A real name has a line break.
   [ -z "$reals" ] || known=
 }
-## `examine`: sets `real`, `about` and `size` for $path, which is at $place.
+## `examine`: sets `real` (the path without links), `about` (the output of stat) and `size` for $path. `place` is where
+## this script can read the file, and `inside` is set for a container's file.
 examine() {
   real=$path about=${known#*"$NL$path$TAB"}
+  ## `about` differs from `known` if the path was found in it.
   if [ -z "$inside" ] && [ "$about" != "$known" ]; then
     about=${about%%"$NL"*}
     real=${about%"$TAB"*} about=${about#*"$TAB"}

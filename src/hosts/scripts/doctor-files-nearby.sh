@@ -1,5 +1,6 @@
 ## Part of doctor-files.sh: finds the certificates and keys that no setting names, such as a CA's key and clients' files.
 
+## `searched` lists the folders done so far, and `budget` is the number of files that may still be reported.
 searched= budget=@SEARCHED@
 # report_files PATH...
 report_files() {
@@ -8,6 +9,7 @@ report_files() {
   inside= from=
   for path; do
     case $path in *"$NL"* | *"$TAB"*) continue ;; esac
+    ## Skips a file that the caller has asked for by name: it is reported anyway.
     case $questions in *"${NL}public$TAB$path$TAB"* | *"${NL}key$TAB$path$TAB"*) continue ;; esac
     [ -f "$path" ] && [ $((budget -= 1)) -ge 0 ] || continue
     if head -c @FILE@ "$path" 2>/dev/null | grep -q 'PRIVATE KEY'; then say nearby "$path" key; key_file; else say nearby "$path" public; public_file; fi
@@ -40,6 +42,7 @@ linked_files() {
 # find_namesakes PATH [FOLDER]: files with the name of a missing one. Without FOLDER, it looks in the nearest folder above that exists.
 find_namesakes() {
   [ ! -e "$1" ] || return 0
+  ## `wanted` is the missing file's name, `own` its folder, and `around` the folder to search.
   wanted=${1##*/} own=${1%/*} around=$2
   if [ -n "$around" ]; then
     around=$(cd -- "$around" 2>/dev/null && pwd) || return 0

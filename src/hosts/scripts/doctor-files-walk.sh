@@ -6,10 +6,12 @@
 ## A path that begins with a dot is relative to the current folder, which the user may be unable to reach by its full
 ## path.
 
+## The dot only protects the tab while it is captured.
 TAB=$(printf "\t.")
 TAB=${TAB%.}
 # walk PATH: sets which to its first folder that the user cannot enter.
 walk() {
+  ## `done` is the part of the path that has been tested, and `rest` the remainder.
   case $1 in ./*) done=. rest=${1#./}; [ -x . ] || { which=.; return; } ;; *) done= rest=${1#/} ;; esac
   while [ "$rest" != "${rest#*/}" ]; do
     done=$done/${rest%%/*} rest=${rest#*/}

@@ -15,6 +15,10 @@
 printf '@etcd-wizard-facts\n'
 set -f
 if read_uids /proc/self; then me=$effective_uid; else me=$(id -u); fi
+## `roots`, `mounts`: the container's file system, for `resolve_mount`. `blind`: its root folder cannot be read. `user`,
+## `uid`, `gid`, `groups`: etcd's account. `process`: its process id. `walked`, `mounted`: the paths for the access
+## test, on the host and in mounted folders. `disks`: the data folders with their devices. `reported`: the files
+## reported so far. `needs_entries`: the logs are also searched for the member list.
 roots= mounts= blind= user= uid= gid= groups= walked= mounted= disks= process= reported= needs_entries=
 # look KIND: reports the file $path; returns 1 if it has no content to read.
 look() {
@@ -42,6 +46,7 @@ look() {
   else return 0; fi
   return 1
 }
+## `head_of FILE`: the first 12 bytes in hex. 30 starts DER, and 3082….020103 a PKCS#12 file (version 3).
 head_of() { head -c 12 "$1" | od -An -v -tx1 | tr -d ' \n'; }
 send() {
   say bytes "$path"
@@ -80,6 +85,7 @@ public_file() {
       say kind "$path" key
     else
       say bytes "$path"
+      ## Replaces the key's body with AAAA, so that the caller still sees that there was a key.
       head -c @FILE@ "$place" | sed '/BEGIN [A-Z0-9 ]*PRIVATE KEY/,/END [A-Z0-9 ]*PRIVATE KEY/{
 /-----/!d
 /BEGIN /a\
@@ -126,6 +132,8 @@ key_file() {
 ## user owns.
 data_folder() {
   look folder
+  ## `there` is 0 if the folder exists and is readable. `up` becomes the nearest folder that exists, and `found` the
+  ## type of its file system.
   there=$?
   [ -z "$process" ] || ! uses_other_database "$process" "$place" || say otherdatabase "$path"
   [ -n "$inside" ] || { find_folder "$place"; cd /; say realpath "$path" "$found$absent"; }
@@ -172,6 +180,8 @@ briefly() { if has timeout; then timeout @SEARCH_SECONDS@ "$@"; else "$@"; fi; }
 unit_log() {
   has journalctl || return 0
   say log "$1" journal
+  ## INVOCATION is systemd's 32-character id of one start, or `words:PATTERN` to search recent lines. With anything
+  ## else, the log of this boot is read.
   case $2 in
     ????????????????????????????????) journal -n @LOG_LINES@ "_SYSTEMD_INVOCATION_ID=$2" + "INVOCATION_ID=$2" | packed ;;
     words:*) journal -u "$1" -n @LOG_LINES@ --since -30min | grep -i -E "${2#words:}" | tail -n 300 | packed ;;
@@ -241,6 +251,7 @@ examine_all "$existing" "$public"
 IFS=$NL
 for question in $questions; do
   IFS=$TAB; set -- $question; IFS=" $TAB$NL"
+  ## Questions that are not about a file use `path`, `inside` and `from` simply as their first, second and third value.
   kind=$1 path=$2 inside=$3 from=$4
   case $kind in
     mount) mounts=$mounts$NL$path$TAB$inside ;;
@@ -275,6 +286,7 @@ done
 if [ "$me" = 0 ] && [ -n "$uid" ] && [ "$uid" != 0 ]; then
   walk='@WALK@'
   if [ -n "$groups" ]; then with=--groups=$groups; else with=--init-groups; fi
+  ## `try`: runs doctor-files-walk.sh as etcd's user.
   try() {
     setpriv --reuid="$uid" --regid="$gid" "$with" /bin/sh -c "$walk" && return
     # su only if setpriv does not work at all: it is missing, or BusyBox's.
@@ -290,6 +302,7 @@ if [ "$me" = 0 ] && [ -n "$uid" ] && [ "$uid" != 0 ]; then
     say searched "$1"
     printf '%s\n' "$keys" | head -n 20 | while IFS= read -r each; do [ -z "$each" ] || say guarded "$1" "$each"; done
   }
+  ## `closed` lists the folders that `guarded_keys` has searched.
   closed=
   # tell FROM: prints the denied paths with mode, owner and SELinux label.
   tell() {
@@ -302,6 +315,7 @@ if [ "$me" = 0 ] && [ -n "$uid" ] && [ "$uid" != 0 ]; then
       if [ -d "$which" ] && has_line "$reported" "$path"; then guarded_keys "$which"; fi
     done
   }
+  ## Tests either the host's paths, or each mounted folder from within, as the container sees it.
   [ -n "$mounted" ] || { printf %s "${walked#"$NL"}${walked:+$NL}" | try && echo tried; } | tell ''
   [ -z "$mounted" ] || printf '%s\n' "$mounted" | sed 1d | cut -f1 | sort -u | while IFS= read -r from; do
     ( cd "$from" && printf '%s\n' "$mounted" | while IFS=$TAB read -r own rest; do [ "$own" != "$from" ] || printf '%s\n' "$rest"; done | try && echo tried ) | tell "$from"

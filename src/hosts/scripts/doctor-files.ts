@@ -15,8 +15,9 @@ import { fillScript } from '../../base/fill-script.ts';
 import doctorFilesTemplate from './doctor-files.sh';
 import WALK from './doctor-files-walk.sh';
 
-/** Limits in bytes of one certificate file and of one log. */
+/** One byte more than 1 MiB: a certificate file of this size or larger is reported as oversized. */
 const MAX_FILE_BYTES = 1_048_577;
+/** Only this much of the end of each log is sent. */
 const MAX_LOG_BYTES = 1_000_000;
 const LOG_LINES = 4000;
 /** Time limit for each search through a whole log. */
@@ -33,5 +34,6 @@ export const DOCTOR_FILES_SCRIPT = fillScript(doctorFilesTemplate, {
   LOG_LINES,
   SEARCH_SECONDS,
   LOG: MAX_LOG_BYTES,
+  // The script is inserted between single quotes.
   WALK: WALK.replaceAll("'", "'\\''"),
 });

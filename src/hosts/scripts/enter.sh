@@ -46,6 +46,7 @@ walk() {
     here=${PWD%/}/$part
     if [ -h "./$part" ]; then
       link=$(ls -ldn -- "./$part")
+      ## The third column of `ls -ln` is the user id of the link's owner.
       case "$(printf '%s\n' "$link" | { IFS=' ' read -r modes count owned more; printf '%s\n' "$owned"; })" in
         0 | "$(id -u)") ;;
         *) fail "$here is a link that another account made; it is not followed" ;;

@@ -19,6 +19,7 @@ mount_image() {
     # CRI-O shares its images with podman.
     mounted_by=podman
   else return; fi
+  ## `has FOLDER` is true if etcd and etcdctl are in it. `isolated` makes find-tools.sh run them without a network.
   ! has "$mounted/usr/local/bin" || tools=$mounted/usr/local/bin isolated=yes
 }
 # Opened programs stay usable.

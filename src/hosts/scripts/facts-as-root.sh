@@ -12,6 +12,7 @@ boot=$2 elevated_boot=$3
 if read_uids /proc/self && find_account "$real_uid"; then id="uid=$real_uid($account)"; else id=$(LC_ALL=C id); fi
 # look HOW COMMAND...: runs FACTS_SCRIPT under that command. Its report leaves in one piece, since every line would be an SSH packet.
 look() {
+  ## HOW is the way to root that is being tried: root, sudo, doas, sudo-password or none.
   printf '\n@etcd-wizard-look %s %s\n' "$1" "$id"
   shift
   [ $# -eq 0 ] && loader=$boot || loader=$elevated_boot

@@ -5,6 +5,7 @@
 
 set --
 for path in $asked_files; do
+  ## `large` (from facts-report.sh) lists the files over 262144 bytes, which are not sent.
   case $large in *"$NL$path$NL"*) continue ;; esac
   [ -f "$path" ] && [ -r "$path" ] || continue
   if [ -z "$asked_separately" ] && [ -s "$path" ]; then set -- "$@" "$path"

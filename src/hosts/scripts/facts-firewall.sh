@@ -1,5 +1,6 @@
-## Part of the facts script, whose functions and variables it uses.
-## The firewall that filters incoming connections. firewalld and ufw own the rules below them, and are found without starting a program.
+## Part of the facts script: reports the firewall that filters incoming connections. `firewall` is already set if
+## firewalld runs. firewalld and ufw come first, because they manage the nftables or iptables rules themselves.
+## `filtering` collects the nftables tables that drop or reject input.
 
 if [ -z "$firewall" ] && has ufw && [ -r /etc/ufw/ufw.conf ]; then
   while read -r line; do [ "$line" != ENABLED=yes ] || firewall=ufw; done </etc/ufw/ufw.conf
@@ -13,6 +14,8 @@ if [ -z "$firewall" ] && [ "$uid" = 0 ] && has nft; then
       'table '*) table=${line#table } table=${table%%' {'*} ;;
       *'chain '*' {'*) chain=${line#*chain } chain=${chain%%' {'*} ;;
       *'type filter hook input '*)
+        ## iptables' own chain is examined with iptables below. Other chains named INPUT, and those of kube-proxy and
+        ## fail2ban, count only if their policy is not to accept.
         case "$table $chain" in
           ip*' filter INPUT') uses_iptables=yes; continue ;;
           *' INPUT' | *' kube-proxy '* | *' f2b-table '*) case $line in *'policy accept'*) continue ;; esac ;;

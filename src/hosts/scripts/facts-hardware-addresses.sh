@@ -4,6 +4,8 @@
 ## facts-hardware-sources.sh. BusyBox's `ip` has no -batch, so there a second call lists the addresses.
 
 # --- addresses and leases
+## `batch` has the commands for `ip`. Output lines that begin with an interface number ("2:") are addresses, and go to
+## `own`.
 IFS=$NL batch=addr found= own=
 for address in $asked_routes; do
   case $address in *:*) ;; *) batch="$batch${NL}route get $address" ;; esac

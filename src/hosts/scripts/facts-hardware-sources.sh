@@ -5,6 +5,7 @@
 ## form.
 ## 3. For a destination that still has no source address, a route that blocks it is reported.
 
+## `reached` lists the destinations whose source address has been reported.
 IFS=$NL reached=' '
 # [local] ADDRESS ... src SOURCE ...
 for route in $found; do

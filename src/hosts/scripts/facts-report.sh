@@ -6,6 +6,7 @@ exec </dev/null
 read_uids /proc/self
 uid=$real_uid
 # First: a run that ends after this may have changed what follows.
+## Reports when a run last released this host's lock, so that a later run can tell whether these facts are outdated.
 [ -e @LOCK_PATH@ ] || say released "$(last_release @LOCK_PATH@)"
 
 # --- the machine
@@ -24,6 +25,7 @@ os=/etc/os-release
   case $line in ID=* | VERSION_ID=* | PRETTY_NAME=*) say os "${line%%=*}" "${line#*=}" ;; esac
 done <"$os"
 bits=64
+## The byte after "ELF" is 1 in a 32-bit program. A 64-bit kernel may run a 32-bit system.
 { read -r line </bin/sh; } 2>/dev/null
 case $line in ?ELF"$(printf '\001')"*) bits=32 ;; esac
 say bits "$bits"
@@ -36,6 +38,7 @@ case $machine-$bits in
   *) ETCD_UNSUPPORTED_ARCH= ;;
 esac
 [ -z "$ETCD_UNSUPPORTED_ARCH" ] || export ETCD_UNSUPPORTED_ARCH
+## `within` is a prefix for commands that may hang.
 within='timeout 10'
 has timeout || within=
 # Not the folders in /sys: a container (LXC) sees those of processors that it may not use.
@@ -83,6 +86,7 @@ set -f
 
 if has ss; then keep_lines 500 "$(ss -ltnp 2>/dev/null)"; lines ss "$kept"
 elif has netstat; then keep_lines 500 "$(netstat -ltnp 2>/dev/null)"; lines netstat "$kept"
+## 0A is the state LISTEN.
 else grep -h ' 0A ' /proc/net/tcp /proc/net/tcp6 2>/dev/null | head -n 500 | prefixed proctcp; fi
 
 # --- file systems: of the nearest ancestor that exists
@@ -132,6 +136,7 @@ done
 for path in $asked_dataDirs; do
   if [ -d "$path" ]; then set -- "$@" "$path"; elif hidden "$path"; then say denied "$path"; fi
 done
+## `large` lists the files whose contents are too big to send.
 stats= large=$NL
 [ $# -eq 0 ] || stats=$(stat -L -c "$TAB%n$TAB%a$TAB%U$TAB%G$TAB%s$TAB%F$TAB%Z" -- "$@" 2>/dev/null)
 for line in $stats; do
@@ -145,6 +150,7 @@ if [ -n "$links" ]; then
   case $targets in *"$TAB"*) targets= ;; esac
   set -- $targets
   for path in $links; do
+    ## `count` is the number of links left. If there are as many targets, they line up.
     if [ $# -eq $count ]; then target=$1 count=$((count - 1)); shift
     else target=$(readlink -- "$path"; echo .) target=${target%??}; fi
     case $target in *"$TAB"* | *"$NL"*) say link "$path"; printf '%s' "$target" | base64 ;; *) say link "$path" "$target" ;; esac
@@ -162,6 +168,7 @@ lines sum "$sums"
 if [ -n "$asked_publicKeys" ] && has openssl; then
   for path in $asked_secrets; do
     if [ -f "$path" ] && [ -r "$path" ]; then
+      ## Picks this file's checksum, and skips the file if the caller already knows its public key.
       sum=$sums$NL; sum=${sum%%"  $path$NL"*}; sum=${sum##*"$NL"}
       case $asked_knownKeys$NL in *"$NL$sum$NL"*) continue ;; esac
       say publickey "$path"
@@ -210,6 +217,7 @@ fi
 # --- etcd and its package: large programs, which run in parallel with the name lookups
 . ./package-manager.sh
 
+## `named` is set if `etcd` is a program that the caller named, and not the one on the PATH.
 etcd=$(locate etcd) etcdctl= named=
 [ -z "$asked_etcdctl" ] || etcdctl=$(locate etcdctl)
 IFS=$NL
@@ -222,6 +230,7 @@ IFS=' '
 . ./name-lookups.sh
 # report_program PATH: the version of a program that a service starts. A script could do anything, so it is not asked.
 report_program() {
+  ## `known_exe` is a running etcd whose version, `known_version`, discovery-processes.sh has already read.
   if [ "$1" -ef "$etcd" ]; then say program "$1" usual
   elif [ "$1" -ef "$known_exe" ]; then say program "$1" other "$known_version" "$known_exe"
   elif [ ! -e "$1" ]; then hidden "$1" || say program "$1" missing
@@ -255,4 +264,5 @@ answers=$(
 kubelet=$(locate kubelet) && say kubelet "$kubelet"
 printf '%s\n' "$answers"
 say end ''
+## By this status, facts-as-root.sh tells that the script ran, and that sudo or doas did not refuse it.
 exit 42

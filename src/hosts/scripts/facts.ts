@@ -15,7 +15,7 @@ import { LOCK_PATH } from './lock.ts';
 /** The questions that the script knows: each variable `asked_KIND` in its text. */
 const KINDS = [...new Set(factsTemplate.match(/(?<=\basked_)\w+/g))];
 
-/** Exits with 42. */
+/** Exits with 42, which tells a completed run from a refusal by sudo or doas. */
 export const FACTS_SCRIPT = fillScript(factsTemplate, {
   KIND_CASES: KINDS.map((kind) => `    ${kind}) asked_${kind}=$asked_${kind}$NL$value ;;`).join('\n'),
   LOCK_PATH,

@@ -5,11 +5,13 @@
 . ./root-only.sh
 . ./locate.sh
 . ./etcd-tools-image.sh
+## `has FOLDER`: true if both etcd and etcdctl are in it.
 has() { [ -x "$1/etcd" ] && [ -x "$1/etcdctl" ]; }
 # find_tools DATA: sets etcd, etcdctl and restore, by which etcd restores: etcdutl since 3.5, before it etcdctl. Without them it fails, and
 # says in missing what to do. It looks in the folder $programs, on the PATH, in the container that has the database of this data directory
 # open, and in the member's image.
 find_tools() {
+  ## `tools` is the folder with the programs. `isolated` is set if they come from an image, and must get no network.
   tools= as= isolated= mounted_by=
   choose_tools "$1"
   set -- $?
@@ -18,6 +20,7 @@ find_tools() {
 }
 choose_tools() {
   missing='etcdctl is not installed there. Debian has it in the package etcd-client, Alpine in etcd-ctl'
+  ## `missing` holds the advice for the user in case the next step fails.
   for place in "${programs:-/nonexistent}/etcd" "$(locate etcd)" /usr/local/bin/etcd /usr/bin/etcd; do
     if [ -n "$place" ] && has "${place%/*}"; then tools=${place%/*}; break; fi
   done
@@ -69,6 +72,7 @@ confine() {
 give() { [ -z "$as" ] || chown -hR -- "$account:$account" "$@"; }
 # plain PROGRAM WORDS...: without this shell's variables, which etcd would read as settings. With as set, it runs under its own account, and
 # sees the present folder as /tmp: etcd uses whole paths, and folders above may be closed to that account.
+## A caller may set `launch` to a command that `plain` puts before the program.
 launch=
 plain() {
   [ -z "$as" ] ||

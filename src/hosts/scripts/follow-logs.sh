@@ -8,11 +8,13 @@
 . ./as-owner.sh
 
 set -f
+## `left`: seconds to go. `earlier`: old lines to read in the first round. `most`: limit of lines for each round.
 left=$1
 earlier=1 most=100 wanted='rejected connection|TLS handshake error|^-- cursor: '
 whole=${2-}
 [ -z "$whole" ] || earlier=200 most=1000 wanted=.
 filter() { grep -a -E "$wanted" | tail -n "$most" | cut -c 1-4000; }
+## The first round only finds the end of each log, unless `whole` is set.
 is_reported() { [ "$at" != new ] || [ -n "$whole" ]; }
 report() { sed -e '/^-- cursor: /d' -e "s/^/line$TAB/" >&4; }
 # Each poll_* reports what was logged after the position $at ("new" in the first round), and moves it. It fails for an unreadable log.
@@ -31,6 +33,7 @@ poll_file() {
   # During a rotation the file is missing for a moment.
   [ -f "$file" ] && [ -r "$file" ] && now=$(stat -L -c %i:%s "$file") || { [ "$at" != new ]; return; }
   if [ "$at" != new ]; then
+    ## A file's position is `INODE:SIZE`. After a rotation or truncation, it is read from its start.
     from=${at#*:}
     [ "${at%:*}" = "${now%:*}" ] && [ "$from" -le "${now#*:}" ] || from=0
     tail -c "+$((from + 1))" "$file" | head -c "$((${now#*:} - from))" | filter | report
@@ -40,6 +43,7 @@ poll_file() {
   at=$now
 }
 poll_container() {
+  ## For a container, `name` is the tool that runs it.
   case $name in docker | podman) ;; *) return 1 ;; esac
   now=$(date +%s)
   if [ "$at" = new ]; then found=$(as_owner "$owner" "$name" logs --tail "$earlier" "$container" 2>&1) || return 1
@@ -47,6 +51,8 @@ poll_container() {
   ! is_reported || printf '%s\n' "$found" | filter | report
   at=$now
 }
+## `poll`: reads a line for each log, with its position first, and prints it again with the new position. Unreadable
+## logs drop out. The log lines themselves go to descriptor 4, the script's real output.
 poll() {
   while IFS=$TAB read -r at kind name container owner; do
     case $kind in journal) poll_journal ;; log) poll_file ;; container) poll_container ;; *) false ;; esac </dev/null &&

@@ -3,6 +3,8 @@
 ## itself (systemd-resolved, dnsmasq) answers from that file, so it proves nothing.
 
 resolve_in_dns() {
+  ## $2 becomes a pattern for the name's line. Only a name that is in /etc/hosts, but not in cloud-init's template for
+  ## that file, is at risk. `$within` is a time limit.
   set -- "$1" "^[^#]*[[:space:]]$1([[:space:]]|\$)"
   grep -qiE "$2" /etc/hosts && ! grep -qiE "$2" "$hosts_template" || return 0
   ! grep -qE '^nameserver[[:space:]]+(127[.]|::1)' /etc/resolv.conf || return 0

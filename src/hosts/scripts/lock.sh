@@ -13,6 +13,7 @@ umask 022
 LC_ALL=C; export LC_ALL
 TAB='	'
 lock=$2
+## `gone` is the id of the ended run, and `own` is this run's temporary file.
 gone=${3-}
 read -r cluster
 read -r who
@@ -21,13 +22,17 @@ read -r stale
 own=$lock.$run
 # holder FILE: reads a lock; an invalid one counts as very old.
 holder() {
+  ## The four fields: the holder's run id, the time it took the lock, its cluster and its owner. `since` is the last
+  ## refresh.
   held= taken= theirs= name=
   { IFS=$TAB read -r held taken theirs name <"$1"; } 2>/dev/null
   case $taken in '' | *[!0-9]*) since=0 ;; *) since=$(stat -c %Y -- "$1" 2>/dev/null || echo 0) ;; esac
   age=$((now - since))
 }
 # A time in the future is from before the clock was corrected.
+## `fresh`: true if the lock just read is still valid: its run is not known to have ended, and it is not stale.
 fresh() { { [ -z "$gone" ] || [ "$held" != "$gone" ]; } && [ "$age" -lt "$stale" ] && [ "$age" -gt "-$stale" ]; }
+## `tell STATE`: prints the state with the details of the lock just read.
 tell() { printf '%s\t%s\t%s\t%s\t%s\n' "$1" "$age" "$theirs" "$name" "$held"; }
 refuse() {
   rm -f -- "$own"
@@ -81,6 +86,7 @@ case $1 in
     holder "$lock"
     [ "$held" = "$run" ] || exec rm -f -- "$own"
     # In this order: whoever gets the lock next sees it.
+    ## The modification time of /run/lock records the release: see last-release.sh.
     touch -c -- "${lock%/*}/lock" 2>/dev/null
     rm -f -- "$own" "$lock"
     ;;

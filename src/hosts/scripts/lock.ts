@@ -8,7 +8,8 @@ export const LOCK_PATH = '/run/etcd-wizard.lock';
 export const LOCK_LOST = 75;
 
 /**
- * Goes before each script of a run that holds the lock $1 under the id $2, and ends it if the lock has another id by then. Scripts that first
- * read much input call `keep_lock` again before they change something.
+ * A prefix for each script of a run that holds the host's lock. $1 is the lock file, and $2 the run's id. It ends the
+ * script if the run has lost the lock. Scripts that first read much input call `keep_lock` again before they change
+ * something.
  */
 export const KEEP_LOCK = fillScript(keepLockTemplate, { LOCK_LOST });

@@ -7,6 +7,7 @@ cd
 mkdir -p .ssh
 file=.ssh/authorized_keys
 if [ -f "$file" ] && grep -qxF -- "$1" "$file"; then echo present; exit; fi
+## The list of stolen keys has only the base64 part, without the type and the comment.
 key=${1#* }
 if grep -qsxF -- "${key%% *}" .ssh/etcd-wizard-stolen-keys; then exit 77; fi
 # The last line may lack its end.

@@ -1,5 +1,6 @@
 ## Part of the facts script, whose functions and variables it uses.
 ## `resolve NAME` prints addresses, `reverse ADDRESS` names. Without getent the hosts file comes first, then DNS.
+## `$within` is a time limit for a command.
 . ./in-dns.sh
 resolve() {
   if has getent; then
@@ -10,6 +11,7 @@ resolve() {
   fi
   IFS=" $TAB"
   while read -r address words; do
+    ## Reports the address if one of the line's names is NAME. The first pattern skips a comment line.
     for word in ${words%%#*}; do case $word$address in "$1#"*) ;; "$1$address") say address "$1" "$address" ;; esac; done
   done </etc/hosts
   has nslookup && $within nslookup "$1" 2>/dev/null | sed -n -e '1,/^Name/d' -e 's/^Address[^:]*: *\([0-9a-fA-F.:]*\).*/\1/p' |

@@ -4,6 +4,7 @@
 
 architecture= manager=none
 dnf=$(command -v dnf || command -v dnf5 || command -v yum)
+## `distribution` has ID and ID_LIKE from os-release. The pattern `?*-` requires that a dnf command was found.
 case $dnf-$distribution in
   *-*alpine*) has apk && manager=apk ;;
   ?*-*fedora* | ?*-*rhel* | ?*-*centos*) manager=dnf ;;

@@ -1,5 +1,6 @@
 ## Part of the facts script, whose functions and variables it uses.
-## The installed versions of etcd and of OpenSSL; and etcd's available one, which is slow on a Pi, only if `installs` is set and there is no etcd, or with `upgrades`.
+## Reports the installed versions of etcd and OpenSSL. Looking up etcd's available version is slow on a Raspberry Pi, so
+## it needs a question (`wanted`): `installs` on a host without etcd, or `upgrades` on a host with it.
 ## -C keeps dnf from downloading, so that only its own log changes on the host. Its messages show whether it had metadata. Of the versions
 ## in apk's repositories only apk itself knows which one it would take; a simulation neither downloads nor writes.
 

@@ -7,6 +7,7 @@ LC_ALL=C; export LC_ALL
 needed=$1 data=$2; shift 2
 cd /
 find_tools "$data" || { printf '%s\n' "missing $missing"; exit 71; }
+## From find-tools.sh: `plain` runs a program with a clean environment, and `free` prints a folder's free kilobytes.
 plain "$etcd" --version 2>/dev/null | sed -n 's/^etcd Version: /version /p'
 for folder in "$@"; do
   there=$(free "$folder")

@@ -14,6 +14,7 @@ LC_ALL=C; export LC_ALL
 TAB='	'
 NL='
 '
+## `anchor` becomes the folder in which the bundle is unpacked.
 anchor=$1
 
 # started PID: when that process started, in ticks since boot; fails when there is no such process.
@@ -29,6 +30,7 @@ started $$
 me=.etcd-wizard.$$.$ticks
 
 step() { printf '%s\n' "@ $1" >&2; }
+## `staged` lists the temporary folders, and `created` the target folders that this run has made.
 staged= created=
 cleanup() {
   set -f; IFS=$NL
@@ -53,6 +55,7 @@ sweep() {
   set +f
   for left in ./.etcd-wizard.[0-9]*; do
     [ -O "$left" ] || continue
+    ## The name has a process id and its start time. If no such process runs, the folder is a leftover.
     pid=${left#./.etcd-wizard.}; since=${pid#*.}; since=${since%%.*}; pid=${pid%%.*}
     ticks=
     if [ -d /proc/self ]; then started "$pid"; else kill -0 "$pid" 2>/dev/null && ticks=$since; fi
@@ -140,6 +143,9 @@ done <"$manifest"
 
 step 'staging'
 set --
+## In this and the later passes, `a` to `d` are the fields after the kind, as listed at the top. For `set`, `a` is the
+## folder in the bundle, `b` the type and `c` the target folder. For `file`, `a` is the name. "$@" collects the files of
+## one group, which are handled together when the group ends.
 while IFS=$TAB read -r kind a b c d; do
   case $kind in set | own | end) [ $# -eq 0 ] || { own "$mode" "$owner" "$group" "$@"; set --; } ;; esac
   case $kind in
@@ -171,6 +177,7 @@ save() {
   rmdir -- "$kept/$me.s"
 }
 step 'backing up'
+## `flushing` and `folders` list what to fsync before and after the renames. `at` is the current set's target folder.
 flushing=
 folders=
 set --
@@ -193,6 +200,9 @@ done <"$manifest"
 # A new version keeps the old version's other files. If plain files become links for the first time, they become the current version first,
 # so that certificate and key still change by one rename.
 version() {
+  ## Arguments: NAME MODE OWNER GROUP FILE... In a versioned folder, each file is a link to .current/FILE, and .current
+  ## is a link to .versions/NAME. `want` is the new version's name, and `before` the previous one's. `$me.l/a` gets the
+  ## links that turn plain files into the previous version, and `$me.l/b` those that activate the new one.
   want=$1 mode=$2 owner=$3 group=$4
   shift 4
   mkdir -p .versions || full "$PWD" "$PWD/.versions cannot be made"
@@ -305,6 +315,7 @@ while IFS=$TAB read -r kind gone; do
   [ -h "${gone%/*}" ] || { cd -P .. && rmdir -- "./$emptied" 2>/dev/null; }
 done <"$manifest"
 
+## The bundle may bring a script to run once the files are in place.
 after=
 [ ! -f "$stage/after" ] || after=$(cat "$stage/after")
 cleanup

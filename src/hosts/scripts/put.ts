@@ -4,7 +4,8 @@ import putTemplate from './put.sh';
 
 /**
  * Writes a bundle to a host. The files come as one tar stream on standard input. Root unpacks it in /run, where no other account can
- * change the manifest or the final script. Other users (`try`) unpack it in the nearest existing ancestor of $1, the first target folder.
+ * change the manifest or the final script. Other users, as in the local sandbox of the `try` command, unpack it in
+ * the nearest existing ancestor of $1, the first target folder.
  *
  * A target folder may belong to another account. Files for it are prepared in a private folder there, and the script works only from
  * inside that folder.

@@ -2,6 +2,9 @@
 # shellcheck disable=SC2154 # Variables come from the file `settings`.
 # Written by etcd-wizard. Renews the etcd certificates of this host when a third of their life is left, with the host's own login for
 # Vault. The old ones stay in use until the new ones are verified; then all are switched by one rename.
+## renewal.ts describes the files `settings`, `pairs`, `login` and `last`. From `settings` come Vault's address
+## (`connect`, `host`, `base`, `namespace`), the options that verify its certificate (`verify`), the login's API path
+## (`login`), the certificates' `folder`, and their `validity` in seconds.
 set -u
 @FIXED_PATH@
 umask 077
@@ -68,6 +71,7 @@ is_due() {
 
 # sign: a new key and its certificate in $work, verified as etcd will do it.
 sign() {
+  ## `name`, `path`, `trust`, `key`, `cn`, `dns` and `ips` are the fields of the current line of `pairs`.
   new=$work/$name
   sans=$(printf '%s,%s' "$(printf '%s\n' "$dns" | sed 's/[^,]\{1,\}/DNS:&/g')" "$(printf '%s\n' "$ips" | sed 's/[^,]\{1,\}/IP:&/g')" | sed 's/^,//; s/,$//')
   {
@@ -107,6 +111,7 @@ sign() {
 
 # switch: the folder's other files stay as they are. etcd reads the new pairs at its next connections.
 switch() {
+  ## The files are links into .current, which is a link to a folder in .versions. Replacing that link switches them all.
   enter "$folder"
   old=$(readlink .current) && [ -d "$old" ] || fail "$folder is not as etcd-wizard made it."
   # Their owner could redirect the writes below with links.

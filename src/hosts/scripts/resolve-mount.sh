@@ -18,6 +18,7 @@ outside() {
   IFS=$OLD
 }
 resolve_mount() {
+  ## `inner` is the part of the container's path that is resolved so far, and `rest` the remainder.
   inner= rest=$1 links=0
   while [ -n "$rest" ]; do
     rest=${rest#/} part=${rest%%/*}

@@ -4,6 +4,7 @@
 
   [ ! -e /sys/bus/mmc ] || stat -c '%d %n' -- "$@" 2>/dev/null | while IFS=' ' read -r device path; do
     case $device in '' | *[!0-9]*) continue ;; esac
+    ## The arithmetic splits the device number into its major and minor parts.
     block=/sys/dev/block/$((device >> 8 & 4095)):$((device & 255 | device >> 12 & 1048320))
     for kind in "$block/device/type" "$block/../device/type"; do
       { read -r line <"$kind"; } 2>/dev/null && [ "$line" = SD ] && say sdcard "$path"

@@ -25,6 +25,8 @@ send_config() {
       while (match(text, /[A-Za-z0-9+\/]+/)) {
         out = out substr(text, 1, RSTART - 1); word = substr(text, RSTART, RLENGTH); text = substr(text, RSTART + RLENGTH)
         if (word !~ marks) { out = out word; continue }
+        ## A word of 40 or more characters may be one line of wrapped base64. What follows after a space or an escaped
+        ## line break is removed too, unless it looks like the name of the next setting.
         width = length(word)
         while (width >= 40 && match(text, /^( |\\[nr])+[A-Za-z0-9+\/]+/) && substr(text, RLENGTH + 1) !~ /^([_:.-]|=["\047]?[A-Za-z0-9\/.])/) {
           width = RLENGTH; text = substr(text, RLENGTH + 1)

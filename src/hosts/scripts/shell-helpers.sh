@@ -6,7 +6,7 @@ TAB='	'
 NL='
 '
 has() { command -v "$1" >/dev/null 2>&1; }
-## `has_line TEXT LINE`
+## `has_line TEXT LINE`: true if LINE is one of the lines of TEXT.
 has_line() { case $NL$1$NL in *"$NL$2$NL"*) return 0 ;; esac; return 1; }
 # say KEY FIELD...: prints a record; fields with a tab or a line break are empty.
 say() {

@@ -16,6 +16,7 @@ if [ -d /run/systemd/system ]; then
     group=${group##*/}
     case $group in *.service) timeunit=${group%.service} ;; esac
   done <"/proc/$timepid/cgroup" 2>/dev/null
+  ## `found` and `ending` are what comes before and after a service's name in the path of its file.
   found=/lib/systemd/system/ ending=.service
 else
   found=/etc/init.d/ ending=

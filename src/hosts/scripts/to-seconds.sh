@@ -10,6 +10,7 @@ seconds() {
   esac
   hour=${3%%:*} minute=${3#*:}
   minute=${minute%%:*}
+  ## (153 * month + 2) / 5 is the number of days from March 1 to the month's start. 719469 makes January 1, 1970 day 0.
   days=$((365 * year + year / 4 - year / 100 + year / 400 + (153 * month + 2) / 5 + $2 - 719469))
   printf '%s\n' $(((days * 24 + ${hour#0}) * 60 * 60 + ${minute#0} * 60))
 }
