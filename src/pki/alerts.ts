@@ -7,7 +7,7 @@ export interface TlsAlert {
   number: number;
   /** Go's text (crypto/tls/alert.go). */
   text: string;
-  /** One word for the reason; only for alerts that refuse a handshake. */
+  /** A short label for the reason; only for alerts that refuse a handshake. */
   reason?: string;
 }
 
@@ -88,6 +88,7 @@ const ALERT_NAME_PATTERNS: readonly RegExp[] = [
 /** Finds the alert that a message of any TLS library reports as received. */
 export function findAlert(text: string): TlsAlert | undefined {
   const { openssl, gnutls } = ALERT_NUMBER.exec(text)?.groups ?? {};
+  // The reason is in the code's lowest 12 bits. Without a code, the number below is negative and matches no alert.
   const packedReason = Number.parseInt(PACKED_ERROR_CODE.exec(text)?.[1] ?? '0', 16) % 0x1000;
   return (
     getAlert(Number(openssl ?? gnutls ?? packedReason - 1000)) ??

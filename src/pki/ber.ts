@@ -11,6 +11,7 @@ import { type Asn1, toDer } from './der-writer.ts';
 export const berToDer = (ber: Buffer): Buffer =>
   toDer(joinPieces(forge.fromDer(ber.toString('latin1'), { decodeBitStrings: false })));
 
+/** Joins each octet string that is split into pieces. In node-forge, a primitive element has a string as its value. */
 function joinPieces(node: Asn1): Asn1 {
   if (typeof node.value === 'string') return node;
   const parts = node.value.map(joinPieces);

@@ -1,4 +1,4 @@
-/** Creates CAs and intermediates, and signs below them. */
+/** Creates root and intermediate CAs, and signs certificates with them. */
 
 import type { KeyObject } from 'node:crypto';
 import { WizardError } from '../base/errors.ts';
@@ -63,8 +63,8 @@ export async function createCa({ commonName, keyAlgorithm, validityDays, now }: 
 }
 
 /**
- * Creates a CA below another: a client that trusts only this one does not trust everything else that the other signed. It signs
- * leaves only and never outlives its issuer.
+ * Creates an intermediate CA, so that clients can trust it without trusting everything else that its issuer signed.
+ * It signs only leaves, and never outlives its issuer.
  * @throws WizardError `pki` when the issuer has expired
  */
 export async function createIntermediate(
@@ -140,7 +140,8 @@ export async function signCertificate(
   { subject, publicKey, validityDays, now, extensions }: SigningOptions,
 ): Promise<string> {
   const { info, rawSubject } = certificate;
-  // The CA's own identifier; computed where its certificate has none, so that this one still names its issuer's key.
+  // If the CA's certificate has no key identifier, one is computed, so that the new certificate still names its
+  // issuer's key.
   const issuerKeyId =
     info.subjectKeyId === undefined
       ? computeKeyIdentifier(exportPublicKey(certificate.publicKey))

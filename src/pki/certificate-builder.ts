@@ -27,7 +27,10 @@ import type { LeafSpec } from './types.ts';
 
 const sign = promisify(cryptoSign);
 
-/** DER Name: organization before common name, as openssl and Go order them, both UTF8String (RFC 5280, 4.1.2.4). */
+/**
+ * Builds a DER Name: organization before common name, as openssl and Go order them, both as UTF8String (RFC 5280,
+ * 4.1.2.4). An `anonymous` name has no common name: that text is written as the organization instead.
+ */
 export function buildName({
   commonName,
   organization,
@@ -63,6 +66,7 @@ export interface CertificateParts {
 export function buildCertificate(parts: CertificateParts, signer: KeyObject, weakHash?: 'sha1'): Promise<Buffer> {
   return signDer(signer, weakHash, (algorithm) =>
     sequence(
+      // Version 3 is encoded as 2.
       tagged(0, integer(2)),
       bigInteger(parts.serial ?? createSerial()),
       algorithm,
@@ -92,10 +96,12 @@ export function buildRequest(
  */
 function createSerial(): Buffer {
   const serial = randomBytes(16);
+  // The top bit is cleared, which makes it positive. The next is set, which fixes its length.
   serial[0] = ((serial[0] ?? 0) & 0x3f) | 0x40;
   return serial;
 }
 
+/** Signs the body that `build` returns, and wraps it with the algorithm and the signature. */
 async function signDer(
   key: KeyObject,
   weakHash: 'sha1' | undefined,

@@ -22,6 +22,7 @@ export interface Subtrees {
 export interface Extensions {
   /** Object identifiers, in order. */
   extensionIds: string[];
+  /** DER of the subjectAltName extension. */
   rawSan?: Buffer;
   hasBasicConstraints: boolean;
   nameConstraints?: { permitted: Subtrees; excluded: Subtrees };
@@ -38,7 +39,7 @@ type ExtensionInfo = Pick<CertificateInfo, 'dnsNames' | 'ipAddresses' | 'isCa' |
 const NAME_TAG = { email: 0x81, dns: 0x82, uri: 0x86, ip: 0x87 } as const;
 const isKnownName = (name: Der | undefined): boolean => Object.values<number | undefined>(NAME_TAG).includes(name?.tag);
 
-/** Extensions that Go handles whatever they hold. */
+/** Extensions that may be critical, whatever their content, without Go reporting them as unhandled. */
 const HANDLED_EXTENSIONS = new Set<string>([
   OID.basicConstraints,
   OID.keyUsage,
@@ -54,6 +55,7 @@ const HANDLED_EXTENSIONS = new Set<string>([
   '2.5.29.54',
 ]);
 
+/** Go refuses to parse a certificate in which one of these is critical. The values are the names in its message. */
 const NEVER_CRITICAL: Readonly<Record<string, string>> = {
   [OID.subjectKeyIdentifier]: 'subject key identifier',
   [OID.authorityKeyIdentifier]: 'authority key identifier',
@@ -117,11 +119,12 @@ export function readExtensions(elements: readonly Der[]): Extensions & { info: E
 }
 
 function readKeyUsage(value: Buffer): string[] {
+  // The first byte only counts the unused bits. Usage 0 is the highest bit of the next byte.
   const bits = readElement(value, TAG.bitString).content.subarray(1);
   return KEY_USAGES.filter((_, bit) => ((bits[bit >> 3] ?? 0) & (0x80 >> (bit & 7))) !== 0);
 }
 
-/** The names at the base of each GeneralSubtree. */
+/** The constrained name of each GeneralSubtree, which RFC 5280 calls its base. */
 const readBases = (subtrees: Der | undefined): (Der | undefined)[] =>
   subtrees ? readElements(subtrees.content).map((subtree) => readSequence(subtree)[0]) : [];
 
@@ -135,8 +138,8 @@ const toSubtrees = (bases: readonly (Der | undefined)[]): Subtrees => ({
 
 function findNameError({ tag, content }: Der): string | undefined {
   if (tag === NAME_TAG.dns && content.some((byte) => byte >= 0x80)) return 'x509: SAN dNSName is malformed';
-  const isAddress = tag !== NAME_TAG.ip || content.length === 4 || content.length === 16;
-  return isAddress ? undefined : `x509: cannot parse IP address of length ${content.length}`;
+  const hasValidLength = tag !== NAME_TAG.ip || content.length === 4 || content.length === 16;
+  return hasValidLength ? undefined : `x509: cannot parse IP address of length ${content.length}`;
 }
 
 /** The mask, which is the second half of a range, must be ones followed by zeros. */

@@ -1,4 +1,6 @@
-/** Reads certificates: node:crypto checks the form and holds the key, the other fields come from the DER. */
+/**
+ * Reads certificates. node:crypto validates them and provides the public key; the other fields are read from the DER.
+ */
 
 import { type KeyObject, X509Certificate } from 'node:crypto';
 import { WizardError } from '../base/errors.ts';
@@ -18,6 +20,7 @@ export interface Certificate extends Extensions {
   x509: X509Certificate;
   publicKey: KeyObject;
   info: CertificateInfo;
+  /** The X.509 version, from 1 to 3. */
   version: number;
   /** DER. */
   rawIssuer: Buffer;
@@ -63,8 +66,9 @@ const parseLatin1 = memoizeRecent(200, (text: string): Certificate => {
 });
 
 function readFields(der: Buffer, x509: X509Certificate, publicKey: KeyObject): Certificate {
-  const [tbs, outerAlgorithm] = readSequence(der);
-  const fields = readSequence(tbs);
+  // The signature algorithm appears twice: inside the signed part, and next to the signature.
+  const [signedPart, outerAlgorithm] = readSequence(der);
+  const fields = readSequence(signedPart);
   // `[0]` holds the version; version 1 leaves it out.
   const versionField = fields[0]?.tag === 0xa0 ? fields.shift() : undefined;
   const [serialNumber, innerAlgorithm, issuer, validity, subject, publicKeyInfo, ...optional] = fields;

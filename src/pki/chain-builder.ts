@@ -33,7 +33,7 @@ export function buildChains({ leaf, now, ...input }: ChainInput): {
   problems: VerifyProblem[];
 } {
   const pools = { root: uniqueCertificates(input.roots), intermediate: uniqueCertificates(input.intermediates) };
-  // A certificate that is itself in the pool is trusted without a CA.
+  // A leaf that is itself among the trusted certificates needs no CA.
   if (pools.root.some(({ info }) => info.fingerprint === leaf.info.fingerprint))
     return { chains: [[leaf]], problems: [] };
   const search: ChainSearch = { pools, now, problems: [], signatureChecks: 0 };
@@ -43,6 +43,7 @@ export function buildChains({ leaf, now, ...input }: ChainInput): {
 
 /** The state that all levels of one search share. */
 interface ChainSearch {
+  /** The possible issuers: trusted certificates, and intermediates. */
   pools: Record<'root' | 'intermediate', Certificate[]>;
   now: number;
   /** Why each rejected issuer was rejected. */
@@ -52,13 +53,14 @@ interface ChainSearch {
 
 /** Tries every possible issuer of `child`, the last certificate of the chain so far, roots first. */
 function extendChain(search: ChainSearch, chain: readonly Certificate[], child: Certificate): Chains {
-  const candidates = (['root', 'intermediate'] as const).flatMap((place) =>
-    listCandidates(child, search.pools[place]).map((candidate) => ({ place, candidate })),
+  const candidates = (['root', 'intermediate'] as const).flatMap((position) =>
+    listCandidates(child, search.pools[position]).map((candidate) => ({ position, candidate })),
   );
   const chains: Certificate[][] = [];
   let error: VerifyProblem | undefined;
+  // The first rejected issuer, which Go names in its "unknown authority" error.
   let hint: { problem: VerifyProblem; candidate: Certificate } | undefined;
-  for (const { place, candidate } of candidates) {
+  for (const { position, candidate } of candidates) {
     search.signatureChecks += 1;
     if (search.signatureChecks > MAX_SIGNATURE_CHECKS) {
       error = createTooManyChecksProblem(child);
@@ -67,17 +69,17 @@ function extendChain(search: ChainSearch, chain: readonly Certificate[], child: 
     if (!isGoKey(candidate) || isInChain(candidate, chain)) continue;
     const signatureProblem = findSignatureProblem(child, candidate);
     // As in Go, an unfit issuer is the error itself, a wrong signature only a hint in "unknown authority".
-    if (signatureProblem === undefined) error = findValidityProblem(candidate, place, chain, search.now);
+    if (signatureProblem === undefined) error = findValidityProblem(candidate, position, chain, search.now);
     const problem = signatureProblem ?? error;
     if (problem) {
       search.problems.push(problem);
       hint ??= { problem, candidate };
-    } else if (place === 'root') {
+    } else if (position === 'root') {
       chains.push([...chain, candidate]);
     } else {
-      const longer = extendChain(search, [...chain, candidate], candidate);
-      error = longer.error;
-      chains.push(...longer.chains);
+      const extended = extendChain(search, [...chain, candidate], candidate);
+      error = extended.error;
+      chains.push(...extended.chains);
     }
   }
   return chains.length > 0 ? { chains } : { chains, error: error ?? createUnknownAuthority(child, hint) };

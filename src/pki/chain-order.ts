@@ -6,7 +6,7 @@ export interface OrderedChain {
   chain: Certificate[];
   /** Certificates that are not above the CA. */
   strays: Certificate[];
-  /** Name of the first issuer that the file lacks; raw. */
+  /** The name of the first issuer that the file lacks. Clean it of control characters before display. */
   missing?: string;
 }
 
@@ -19,6 +19,7 @@ export function orderChain(ca: Certificate, others: readonly Certificate[], now:
   while (!top.info.selfSigned) {
     const parents = [...pool.values()].filter((each) => isIssuerOf(each, top));
     // A root may have a cross-signed twin, an expired CA a renewed one: take the valid one, then the shorter chain.
+    // The lowest rank wins, and being invalid weighs more than not being a root.
     const rank = ({ info }: Certificate) =>
       (info.notBefore <= now && now <= info.notAfter ? 0 : 2) + (info.selfSigned ? 0 : 1);
     const [parent] = parents.sort((a, b) => rank(a) - rank(b));

@@ -5,15 +5,16 @@ import { OID } from './oids.ts';
 
 /**
  * Writes a version 2 CRL in DER, which every etcd release reads; since 3.6 it reads nothing else. At each handshake
- * etcd checks only the serial numbers, not the signature or dates (checkCRL in its client/pkg/transport). So no CA key
- * is needed, which may be elsewhere. The signature is empty, since a throwaway key would add nothing, and there is no
- * next update, so the list cannot expire. It is protected by the permissions of its folder.
+ * etcd checks only the serial numbers, not the signature or dates (checkCRL in its client/pkg/transport). So the CA's
+ * key, which may not be on this computer, is not needed. The signature is empty, since a throwaway key would add
+ * nothing, and there is no next update, so the list cannot expire. It is protected by the permissions of its folder.
  * @param issuer informational only
  * @param revoked `serial` in hex, `at` in epoch milliseconds; never empty
  */
 export function writeCrl(issuer: string, revoked: readonly { serial: string; at: number }[]): Buffer {
   const algorithm = () => sequence(objectId(OID.ecdsaWithSha256));
   const list = sequence(
+    // Version 2 is encoded as 1.
     integer(1),
     algorithm(),
     rawSequence(buildName({ commonName: issuer })),

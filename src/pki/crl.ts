@@ -31,15 +31,16 @@ export function parseCrl(der: Buffer): Crl | undefined {
   try {
     const [list] = readSequence(der);
     const fields = readSequence(list);
+    // The version is optional, and counted from 0. The signature algorithm follows it, and is skipped.
     const version = fields[0]?.tag === TAG.integer ? readSmallInteger(fields.shift()) + 1 : 1;
     const [, issuer, thisUpdate, ...rest] = fields;
-    const next = isTime(rest[0]) ? rest.shift() : undefined;
+    const nextUpdate = isTime(rest[0]) ? rest.shift() : undefined;
     const revoked = rest[0]?.tag === TAG.sequence ? readSequence(rest[0]) : [];
     return {
       version,
       issuer: formatName(expectTag(issuer, TAG.sequence).raw),
       thisUpdate: readTime(thisUpdate),
-      ...(next && { nextUpdate: readTime(next) }),
+      ...(nextUpdate && { nextUpdate: readTime(nextUpdate) }),
       serials: revoked.slice(0, MAX_SERIALS).map(readSerial),
       ...(revoked.length > MAX_SERIALS && { isCut: true }),
     };

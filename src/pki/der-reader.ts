@@ -1,6 +1,7 @@
 /**
- * Reads DER without copying: what node:crypto leaves out of a certificate (path length, key identifiers, name constraints, raw
- * names). Safe on untrusted input: definite lengths only, each checked against the bytes that are there, no recursion.
+ * Reads DER without copying, for the parts of a certificate that node:crypto leaves out (path length, key identifiers,
+ * name constraints, raw names). It is safe on untrusted input: it accepts only definite lengths, checks each against
+ * the available bytes, and does not recurse.
  */
 
 export interface Der {
@@ -71,6 +72,7 @@ function readElementAt(bytes: Buffer, offset: number): Der {
   const firstLengthByte = bytes[offset + 1];
   if (tag === undefined || firstLengthByte === undefined) throw new DerError('cut off');
   if ((tag & 0x1f) === 0x1f) throw new DerError('a multi-byte tag');
+  // A length below 0x80 is the byte itself. Otherwise the low seven bits count the length bytes that follow.
   const extraLengthBytes = firstLengthByte < 0x80 ? 0 : firstLengthByte & 0x7f;
   // 0x80 is BER's indefinite length. Four length bytes cover 4 GiB, more than any file read here.
   if (firstLengthByte === 0x80 || extraLengthBytes > 4 || offset + 2 + extraLengthBytes > bytes.length)
@@ -87,6 +89,7 @@ export function readOid(element: Der | undefined): string {
   const { content } = expectTag(element, TAG.oid);
   const last = content.at(-1);
   if (last === undefined || last >= 0x80 || content.length > 64) throw new DerError('an invalid object identifier');
+  // Each number ("arc") is stored with seven bits per byte. A set top bit means that another byte follows.
   const arcs: bigint[] = [];
   let arc = 0n;
   for (const byte of content) {
@@ -130,6 +133,7 @@ export function readText({ tag, content }: Der): string {
 export function readTime(element: Der | undefined): number {
   if (element?.tag !== TAG.utcTime && element?.tag !== TAG.generalizedTime) throw new DerError('a missing time value');
   const text = element.content.toString('latin1');
+  // UTCTime has a two-digit year, from 1950 to 2049.
   const full = element.tag === TAG.utcTime ? `${Number(text.slice(0, 2)) < 50 ? '20' : '19'}${text}` : text;
   const parts = /^(\d{4})(\d{2})(\d{2})(\d{2})(\d{2})(\d{2})Z$/.exec(full);
   if (parts === null) throw new DerError('a bad time');

@@ -37,7 +37,10 @@ export const taggedBytes = (number: number, bytes: Uint8Array): Asn1 =>
 /** `[number]` around other elements. */
 export const tagged = (number: number, ...items: Asn1[]): Asn1 => forge.create(CONTEXT_SPECIFIC, number, true, items);
 
-/** An element with any universal tag. forge adds tag class and type, so a constructed tag such as 0x30 passes as a type. */
+/**
+ * An element with any universal tag. forge builds the tag byte by adding class and type, so a whole byte such as 0x30
+ * can be passed as the type.
+ */
 export const rawElement = (tag: number, content: Uint8Array): Asn1 =>
   forge.create(UNIVERSAL, tag as asn1.Type, false, binary(content));
 /** A SEQUENCE that is DER already, copied byte for byte. */

@@ -10,11 +10,14 @@ const readAttributes = (rawName: Buffer): { id: string; text: string }[] =>
     }),
   );
 
-/** Of several attributes of a type the last one, as in Go's pkix.Name. */
+/** The text of the attribute with this OID. If there are several, the last one counts, as in Go's pkix.Name. */
 export const getAttribute = (rawName: Buffer, id: string): string | undefined =>
   readAttributes(rawName).findLast((attribute) => attribute.id === id)?.text;
 
-/** `O=system:masters, CN=root`, in the certificate's order, separators in values escaped. Raw text: clean it before display. */
+/**
+ * Formats a name as `O=system:masters, CN=root`, in the certificate's order, and escapes separators in values. The
+ * result may contain control characters: clean it before display.
+ */
 export const formatName = (rawName: Buffer): string =>
   readAttributes(rawName)
     .map(({ id, text }) => `${ATTRIBUTE_NAMES[id] ?? id}=${text.replace(/[,+"\\<>;=]/g, '\\$&')}`)

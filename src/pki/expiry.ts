@@ -1,4 +1,4 @@
-/** Evaluates the dates of a certificate, for health, plan and doctor. Pure. */
+/** Evaluates the dates of a certificate: whether it is valid, due for renewal, or about to expire. Pure. */
 
 import { DAY_MS } from '../base/time.ts';
 
@@ -14,7 +14,7 @@ export function countDaysLeft(notAfter: number, now: number): number {
 
 type Dates = Readonly<Record<'notBefore' | 'notAfter', number>>;
 
-/** By Go's rule (crypto/x509, Certificate.isValid): both limits are inside. @param now epoch milliseconds, by the verifier's clock */
+/** By Go's rule (crypto/x509, Certificate.isValid): both limits are inclusive. @param now epoch milliseconds, by the verifier's clock */
 export function getValidity({ notBefore, notAfter }: Dates, now: number): 'not-yet-valid' | 'valid' | 'expired' {
   if (now < notBefore) return 'not-yet-valid';
   return now > notAfter ? 'expired' : 'valid';
@@ -37,7 +37,7 @@ export const isRenewalDue = (info: Dates & { isCa: boolean }, now: number): bool
 export const getDueTime = ({ notBefore, notAfter, isCa }: Dates & { isCa: boolean }): number =>
   notBefore + (notAfter - notBefore) * (isCa ? DUE_AT_SHARE.ca : DUE_AT_SHARE.leaf);
 
-/** Certificates with a shorter life need a timer: manual renewal is forgotten too easily. */
+/** Certificates with a shorter life need automatic renewal: manual renewal is forgotten too easily. */
 export const SHORT_LIFE_DAYS = 45;
 
 /** Warn about an expiry from this many days on. */
@@ -55,8 +55,9 @@ export const isShortLived = (info: Dates & { isCa: boolean }, now: number): bool
   countDaysLeft(info.notAfter, now) <= EXPIRY_WARNING_DAYS && !isRenewalDue(info, now);
 
 /**
- * True if automatic renewal on the host has replaced this certificate. A host renews all its certificates together, so
- * a newer presented one proves it.
+ * True if automatic renewal on the host has replaced this certificate. `presented` is the certificate that the host's
+ * member sent in a TLS handshake. A host renews all its certificates together, so if that one is newer, this one was
+ * replaced too.
  */
 export const isReplacedByHost = (
   { notBefore }: Pick<Dates, 'notBefore'>,

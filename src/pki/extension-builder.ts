@@ -22,6 +22,7 @@ export function basicConstraints(ca: boolean, pathLength?: number): Extension {
 export function keyUsage(...names: KeyUsageName[]): Extension {
   const positions = names.map((name) => KEY_USAGES.indexOf(name));
   const last = Math.max(...positions);
+  // Each usage is one bit, counted from the highest bit of the first byte.
   const bytes = new Uint8Array((last >> 3) + 1);
   for (const bit of positions) bytes[bit >> 3] = (bytes[bit >> 3] ?? 0) | (0x80 >> (bit & 7));
   // DER ends a named bit list with its last set bit.

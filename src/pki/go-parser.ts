@@ -45,25 +45,33 @@ function findNameError(rawName: Buffer): string | undefined {
   return undefined;
 }
 
+const NUMERIC_STRING = 0x12;
+const PRINTABLE_STRING = 0x13;
+const TELETEX_STRING = 0x14;
+const IA5_STRING = 0x16;
+
 /** Go's parseASN1String. It allows `*` and `&` in a PrintableString, since many certificates have them. */
 function findStringError({ tag, content }: Der): string | undefined {
   const text = content.toString('latin1');
-  if (tag === 0x13) return /^[A-Za-z0-9'()+,\-./ :=?*&]*$/.test(text) ? undefined : 'invalid PrintableString';
-  if (tag === 0x16) return content.some((byte) => byte >= 0x80) ? 'invalid IA5String' : undefined;
-  if (tag === 0x12) return /^[0-9 ]*$/.test(text) ? undefined : 'invalid NumericString';
+  if (tag === PRINTABLE_STRING)
+    return /^[A-Za-z0-9'()+,\-./ :=?*&]*$/.test(text) ? undefined : 'invalid PrintableString';
+  if (tag === IA5_STRING) return content.some((byte) => byte >= 0x80) ? 'invalid IA5String' : undefined;
+  if (tag === NUMERIC_STRING) return /^[0-9 ]*$/.test(text) ? undefined : 'invalid NumericString';
   // Text that is not valid UTF-8 or UCS-2 is refused by OpenSSL already.
-  return tag === TAG.utf8 || tag === TAG.bmp || tag === 0x14 ? undefined : `unsupported string type: ${tag}`;
+  return tag === TAG.utf8 || tag === TAG.bmp || tag === TELETEX_STRING ? undefined : `unsupported string type: ${tag}`;
 }
 
 /** secp224r1, prime256v1, secp384r1, secp521r1. */
 const CURVES = new Set(['1.3.132.0.33', '1.2.840.10045.3.1.7', '1.3.132.0.34', '1.3.132.0.35']);
+
+const DER_NULL = Buffer.from([5, 0]);
 
 function findKeyError(publicKey: Der | undefined): string | undefined {
   const [algorithm, bits] = readSequence(publicKey);
   const [id, parameters] = readSequence(algorithm);
   const type = readOid(id);
   if (type === OID.rsaKey)
-    return parameters?.raw.equals(Buffer.from([5, 0])) ? undefined : 'x509: RSA key missing NULL parameters';
+    return parameters?.raw.equals(DER_NULL) ? undefined : 'x509: RSA key missing NULL parameters';
   if (type !== OID.ecKey) return undefined;
   if (parameters?.tag !== TAG.oid) return 'x509: invalid ECDSA parameters';
   if (!CURVES.has(readOid(parameters))) return 'x509: unsupported elliptic curve';

@@ -16,9 +16,9 @@ export function decodePemBlocks(text: string): PemBlock[] {
   const blocks: PemBlock[] = [];
   let offset = 0;
   for (let tries = 0; tries < MAX_ATTEMPTS; tries++) {
-    const label = text.startsWith(BEGIN, offset) ? offset + BEGIN.length : findNextLabel(text, offset);
-    if (label === undefined) break;
-    const result = readBlockAt(text, label);
+    const labelStart = text.startsWith(BEGIN, offset) ? offset + BEGIN.length : findNextLabel(text, offset);
+    if (labelStart === undefined) break;
+    const result = readBlockAt(text, labelStart);
     if (result.block) blocks.push(result.block);
     offset = result.rest;
   }
@@ -40,30 +40,33 @@ function readLineAt(text: string, from: number): { line: string; next: number } 
   return { line: text.slice(from, contentEnd), next: end < 0 ? stop : stop + 1 };
 }
 
-/** @param from offset after "-----BEGIN " */
+/**
+ * @param from offset after "-----BEGIN "
+ * @returns the block unless it is malformed, and in `rest` the offset at which to continue
+ */
 function readBlockAt(text: string, from: number): { block?: PemBlock; rest: number } {
   const first = readLineAt(text, from);
   if (!first.line.endsWith(DASHES)) return { rest: first.next };
   const label = first.line.slice(0, -DASHES.length);
   const headers: string[] = [];
-  let body = first.next;
+  let bodyStart = first.next;
   for (;;) {
-    if (body >= text.length) return { rest: text.length };
-    const { line, next } = readLineAt(text, body);
+    if (bodyStart >= text.length) return { rest: text.length };
+    const { line, next } = readLineAt(text, bodyStart);
     if (!line.includes(':')) break;
     headers.push(line);
-    body = next;
+    bodyStart = next;
   }
   // A block without headers may be empty, with END on the next line.
-  const isEmpty = headers.length === 0 && text.startsWith(END, body);
-  const found = isEmpty ? body : text.indexOf(`\n${END}`, body);
+  const isEmpty = headers.length === 0 && text.startsWith(END, bodyStart);
+  const bodyEnd = isEmpty ? bodyStart : text.indexOf(`\n${END}`, bodyStart);
   // Later blocks have no END either.
-  if (found < 0) return { rest: text.length };
-  const end = isEmpty ? found : found + 1;
-  const trailer = readLineAt(text, end + END.length);
-  const isWellFormed = trailer.line === `${label}${DASHES}` && !hasBetween(text, '-', body, found);
-  const der = isWellFormed ? decodeBase64(text.slice(body, found)) : undefined;
-  return der === undefined ? { rest: body } : { block: { label, der, headers }, rest: trailer.next };
+  if (bodyEnd < 0) return { rest: text.length };
+  const endMarkerStart = isEmpty ? bodyEnd : bodyEnd + 1;
+  const trailer = readLineAt(text, endMarkerStart + END.length);
+  const isWellFormed = trailer.line === `${label}${DASHES}` && !hasBetween(text, '-', bodyStart, bodyEnd);
+  const der = isWellFormed ? decodeBase64(text.slice(bodyStart, bodyEnd)) : undefined;
+  return der === undefined ? { rest: bodyStart } : { block: { label, der, headers }, rest: trailer.next };
 }
 
 /**

@@ -44,6 +44,7 @@ function matchesExactly(a: string, b: string): boolean {
   return ![a, b].some((name) => name === '' || name === '.') && toLowerAscii(a) === toLowerAscii(b);
 }
 
+/** @param isPattern the text is a name in a certificate, which may begin with a wildcard but not end with a dot */
 function isHostname(text: string, isPattern: boolean): boolean {
   const host = isPattern ? text : text.replace(/\.$/, '');
   if (host === '*') return false;

@@ -7,6 +7,7 @@ import { memoizeRecent } from '../base/memoize.ts';
  * @returns undefined for anything else, an address with a zone (`fe80::1%eth0`) too
  */
 export function parseIp(text: string): Buffer | undefined {
+  // As in `isIP`, the family is 4, 6, or 0 for text that is no address.
   const family = text.includes('%') ? 0 : isIP(text);
   if (family === 0) return undefined;
   if (family === 4) return Buffer.from(text.split('.').map(Number));

@@ -25,6 +25,7 @@ export async function mapWithKeyThreads<In, Out>(
   work: (item: In) => Promise<Out>,
 ): Promise<Out[]> {
   const results: Out[] = [];
+  // All workers share this iterator, so each item is taken once.
   const queue = items.entries();
   const worker = async () => {
     for (const [index, item] of queue) results[index] = await work(item);
@@ -49,6 +50,7 @@ export const derivePublicKey = (privateKey: KeyObject): string =>
  * @see RFC 7093, 2 method 1, which Go's crypto/x509 uses too; RFC 5280 suggests SHA-1
  */
 export function computeKeyIdentifier(spkiDer: Buffer): Buffer {
+  // The first byte of a BIT STRING only counts its unused bits.
   const bits = expectTag(readSequence(spkiDer)[1], TAG.bitString).content.subarray(1);
   return createHash('sha256').update(bits).digest().subarray(0, 20);
 }

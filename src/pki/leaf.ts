@@ -26,8 +26,12 @@ export async function issueLeaf(ca: OpenCa, spec: LeafSpec, now: number): Promis
     extensions: [basicConstraints(false), ...requestedExtensions(spec)],
   });
   // Roots stay out: clients that trust one have it already (RFC 8446, 4.4.2).
-  const sent = [ca.certificate, ...ca.chain].filter(({ info }) => !info.selfSigned);
-  return { spec, certificatePem: certificatePem + toCertificatePem(...sent), keyPem: exportPrivateKey(privateKey) };
+  const intermediates = [ca.certificate, ...ca.chain].filter(({ info }) => !info.selfSigned);
+  return {
+    spec,
+    certificatePem: certificatePem + toCertificatePem(...intermediates),
+    keyPem: exportPrivateKey(privateKey),
+  };
 }
 
 /** Creates a key and a PKCS#10 request with the names and usages of the spec; the CA decides on the validity. */

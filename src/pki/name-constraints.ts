@@ -5,7 +5,7 @@
 import type { Certificate } from './certificate.ts';
 import { formatIp, parseIp } from './ip.ts';
 
-/** Go's limit before 1.26 (MaxConstraintComparisions) on the work for malicious certificates. */
+/** Limits the work on malicious certificates, as Go did before 1.26 (MaxConstraintComparisions). */
 const MAX_COMPARISONS = 250_000;
 
 /** The fields that the check needs, so that names can be checked before a certificate is signed. */
@@ -19,6 +19,7 @@ interface NamedCertificate extends Pick<Certificate, 'rawSan' | 'nameConstraints
  */
 export function findConstraintViolation(chain: readonly NamedCertificate[]): string | undefined {
   for (const [index, { info, rawSan }] of chain.entries()) {
+    // A certificate without subject alternative names has nothing to constrain.
     if (rawSan === undefined) continue;
     for (const { nameConstraints } of chain.slice(index + 1)) {
       if (nameConstraints === undefined) continue;
@@ -70,6 +71,7 @@ function coversName(rule: string, name: string, isPermitRule: boolean): boolean 
   return host.slice(1) === constraint.slice(constraint.indexOf('.'));
 }
 
+/** @param range a network's address followed by its mask */
 function isInRange(range: Buffer, address: string): boolean {
   const bytes = parseIp(address);
   const size = range.length / 2;
@@ -82,8 +84,11 @@ function isInRange(range: Buffer, address: string): boolean {
 /** `10.0.0.0/8`, as Go prints a network. */
 function formatRange(range: Buffer): string {
   const size = range.length / 2;
-  const ones = [...range.subarray(size)].reduce((sum, byte) => sum + byte.toString(2).replaceAll('0', '').length, 0);
-  return `${formatIp(range.subarray(0, size))}/${ones}`;
+  const prefixLength = [...range.subarray(size)].reduce(
+    (sum, byte) => sum + byte.toString(2).replaceAll('0', '').length,
+    0,
+  );
+  return `${formatIp(range.subarray(0, size))}/${prefixLength}`;
 }
 
 /** Labels must be printable and not empty; an empty name and a leading wildcard are allowed. */

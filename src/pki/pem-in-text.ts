@@ -2,6 +2,7 @@
 
 const MARKER = /(-----(?:BEGIN|END) [A-Z0-9 ]{1,64}-----)/;
 const JOINED_MARKERS = /-----END [A-Z0-9 ]{1,64}----------BEGIN /;
+/** A header line of an old encrypted key, such as `Proc-Type: 4,ENCRYPTED`. */
 const HEADER = /^[A-Za-z-]+: /;
 /**
  * Base64 that starts like a certificate or key: "MI" is a DER SEQUENCE of 128 bytes or more, and "LS0t…" is
@@ -16,7 +17,9 @@ const BASE64 = /^(?:MI|LS0tLS1CRUdJTi)[A-Za-z0-9+/]{100,}={0,2}$/;
 export function restoreMarks(text: string): string {
   const hasMarkersOnOwnLines = text.split(/\r\n|\n|\r/).every((line) => {
     const parts = line.trim().split(MARKER);
-    return parts.length === 1 || (parts.length === 3 && parts[0] === '' && parts[2] === '');
+    const hasNoMarker = parts.length === 1;
+    const isOnlyMarker = parts.length === 3 && parts[0] === '' && parts[2] === '';
+    return hasNoMarker || isOnlyMarker;
   });
   // "=3D" is an "=" in a mail's source. Joined markers are left for readPem, whose error names their line.
   if ((hasMarkersOnOwnLines && !text.includes('=3D')) || JOINED_MARKERS.test(text)) return text;

@@ -1,4 +1,4 @@
-/** Reads and writes PEM. Reading tolerates anything around the blocks and nothing wrong inside them. */
+/** Reads and writes PEM. Reading ignores any text around the blocks, but rejects a damaged block. */
 
 import { WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
@@ -18,6 +18,7 @@ const MARKER = /^-----(BEGIN|END) ([A-Z0-9 ]{1,64})-----$/;
 
 /**
  * Reads every block. Tolerates CRLF, a byte-order mark, spaces at line ends and text around blocks, as openssl does.
+ * @param what the expected content, for error messages
  * @throws WizardError `bad-input` that names what the text holds instead, or the damaged line
  */
 export function readPem(text: string, what = 'certificate'): PemBlock[] {

@@ -50,21 +50,25 @@ export function readIterations(count: Der | undefined): number {
 export function derivePbkdf2(derivation: Der | undefined, passphrase: string, length: number): Buffer {
   const [id, parameters] = readSequence(derivation);
   const [salt, count, ...optional] = readSequence(parameters);
-  const size = optional.find(({ tag }) => tag === TAG.integer);
+  const keyLength = optional.find(({ tag }) => tag === TAG.integer);
+  // The pseudorandom function is optional too. Its default is HMAC-SHA1.
   const prf = optional.find(({ tag }) => tag === TAG.sequence);
   const hash = prf === undefined ? 'sha1' : HMACS[readOid(readSequence(prf)[0])];
   if (readOid(id) !== OID.pbkdf2 || hash === undefined)
     throw createUnreadableError(t`It uses an unknown key derivation function.`);
-  const bytes = size === undefined ? length : Math.min(readSmallInteger(size), MAX_LENGTH);
+  const bytes = keyLength === undefined ? length : Math.min(readSmallInteger(keyLength), MAX_LENGTH);
   return pbkdf2Sync(passphrase, readOctets(salt), readIterations(count), bytes, hash);
 }
 
-/** @param password the passphrase as PKCS#12's own schemes encode it */
+/**
+ * @param passphrase as the user typed it, which PBES2 uses
+ * @param encodedPassphrase the same in the encoding of PKCS#12's own, older schemes
+ */
 export function decryptContent(
   algorithm: Der | undefined,
   encrypted: Buffer,
   passphrase: string,
-  password: Buffer,
+  encodedPassphrase: Buffer,
 ): Buffer {
   const [id, parameters] = readSequence(algorithm);
   // In PBES2 the two parameters are the key derivation and the cipher. In the old schemes they are the salt and the
@@ -80,7 +84,12 @@ export function decryptContent(
   }
   const oldScheme = OLD_CIPHERS[scheme];
   if (oldScheme === undefined) throw createUnreadableError(t`It uses an unknown encryption scheme (${scheme}).`);
-  const options = { algorithm: 'sha1', password, salt: readOctets(first), iterations: readIterations(second) };
+  const options = {
+    algorithm: 'sha1',
+    password: encodedPassphrase,
+    salt: readOctets(first),
+    iterations: readIterations(second),
+  };
   const key = deriveKey({ ...options, use: 'key', length: oldScheme.length });
   const iv = deriveKey({ ...options, use: 'iv', length: 8 });
   if (oldScheme.cipher === 'rc2') return decipherRc2(key, iv, encrypted);

@@ -21,6 +21,7 @@ export const encodePassword = (text: string): Buffer => Buffer.from(`${text}\0`,
 
 export function deriveKey({ use, algorithm, password, salt, iterations, length }: Derivation): Buffer {
   const block = /^sha(384|512)/.test(algorithm) ? 128 : 64;
+  // Repeats the bytes up to a whole number of the hash's blocks.
   const fillBlocks = (bytes: Buffer) =>
     bytes.length === 0 ? bytes : Buffer.alloc(Math.ceil(bytes.length / block) * block, bytes);
   const diversifier = Buffer.alloc(block, DIVERSIFIERS[use]);

@@ -1,4 +1,7 @@
-/** Opens PKCS#12 (RFC 7292) as openssl, Java, Windows and desktop tools write it. */
+/**
+ * Opens PKCS#12 (RFC 7292) as openssl, Java, Windows and desktop tools write it. The file holds "bags", each with one
+ * certificate or key. Below, `passphrase` is the text that the user typed, and `password` its PKCS#12 encoding.
+ */
 
 import { createHmac, createPrivateKey, type KeyObject, timingSafeEqual } from 'node:crypto';
 import { WizardError } from '../base/errors.ts';
@@ -25,6 +28,9 @@ export interface Pkcs12Content {
   /** Secrets. */
   keys: KeyObject[];
 }
+
+/** The tag of a constructed field `[0]`, in which PKCS#12 wraps its contents. */
+const WRAPPER_TAG = 0xa0;
 
 const HASHES: Readonly<Record<string, string>> = {
   '1.3.14.3.2.26': 'sha1',
@@ -69,11 +75,11 @@ export function openPkcs12(der: Buffer, passphrase: string): Pkcs12Content {
 function readData(info: Der | undefined): Buffer {
   const [type, wrapper] = readSequence(info);
   if (readOid(type) !== OID.data) throw createUnreadableError(t`It is signed with a key instead of a password.`);
-  return readOctets(readElement(expectTag(wrapper, 0xa0).content));
+  return readOctets(readElement(expectTag(wrapper, WRAPPER_TAG).content));
 }
 
 function decryptData(wrapper: Der | undefined, passphrase: string, password: Buffer): Buffer {
-  const [, encryptedContent] = readSequence(expectTag(wrapper, 0xa0).content);
+  const [, encryptedContent] = readSequence(expectTag(wrapper, WRAPPER_TAG).content);
   const [, algorithm, bytes] = readSequence(encryptedContent);
   // The encrypted content is an octet string tagged `[0]`: in one piece (0x80), or in several (0xa0) if the writer did
   // not know its length.
@@ -122,12 +128,12 @@ function checkPassword(mac: Der, safeContents: Buffer, passphrase: string): Buff
 function readBags(bytes: Buffer, passphrase: string, content: Pkcs12Content, depth = 4): void {
   for (const bag of readSequence(berToDer(bytes))) {
     const [type, wrapper] = readSequence(bag);
-    const value = expectTag(wrapper, 0xa0).content;
+    const value = expectTag(wrapper, WRAPPER_TAG).content;
     const bagType = readOid(type);
     if (bagType === OID.certBag) {
       const [format, certificate] = readSequence(value);
       if (readOid(format) === OID.x509Certificate)
-        content.certificates.push(readOctets(readElement(expectTag(certificate, 0xa0).content)));
+        content.certificates.push(readOctets(readElement(expectTag(certificate, WRAPPER_TAG).content)));
     } else if (bagType === OID.keyBag)
       content.keys.push(createPrivateKey({ key: value, format: 'der', type: 'pkcs8' }));
     else if (bagType === OID.shroudedKeyBag) content.keys.push(decryptKeyBag(value, passphrase));

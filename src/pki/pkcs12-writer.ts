@@ -61,7 +61,8 @@ export function writePkcs12({ certificatePem, keyPem, caPem, name, passphrase }:
   const { algorithm, encrypted } = encryptPbes2(toDer(certificates), passphrase, ITERATIONS);
   const key = rawSequence(encryptPkcs8(readPrivateKey(keyPem), passphrase, ITERATIONS));
   const encryptedData = sequence(integer(0), sequence(objectId(OID.data), algorithm, taggedBytes(0, encrypted)));
-  const safe = toDer(
+  // The content that the MAC covers: the encrypted certificates, then the "shrouded" (encrypted) key.
+  const authenticatedSafe = toDer(
     sequence(
       sequence(objectId(OID.encryptedData), tagged(0, encryptedData)),
       dataContent(toDer(sequence(sequence(objectId(OID.shroudedKeyBag), tagged(0, key), attributes)))),
@@ -72,11 +73,12 @@ export function writePkcs12({ certificatePem, keyPem, caPem, name, passphrase }:
   const password = encodePassword(passphrase);
   const options = { algorithm: 'sha256', password, salt, iterations: ITERATIONS, length: 32 };
   const mac = createHmac('sha256', deriveKey({ ...options, use: 'mac' }))
-    .update(safe)
+    .update(authenticatedSafe)
     .digest();
   const digest = sequence(sequence(objectId(OID.sha256), nullValue()), octetString(mac));
   const macData = sequence(digest, octetString(salt), integer(ITERATIONS));
-  return toDer(sequence(integer(3), dataContent(safe), macData));
+  // 3 is the version of the format.
+  return toDer(sequence(integer(3), dataContent(authenticatedSafe), macData));
 }
 
 const dataContent = (bytes: Buffer): Asn1 => sequence(objectId(OID.data), tagged(0, octetString(bytes)));

@@ -1,4 +1,7 @@
-/** Reads the files that users have of a CA: PEM with any text around it, DER, PKCS#7, PKCS#12. The content decides, not the name. */
+/**
+ * Reads certificate and key files in any common format: PEM with any text around it, DER, PKCS#7, PKCS#12. The content
+ * decides, not the file's name.
+ */
 
 import { X509Certificate } from 'node:crypto';
 import { decodeText } from '../base/decode-text.ts';
@@ -72,16 +75,20 @@ function refuseContainer(bytes: Buffer): void {
   const archive: (typeof ARCHIVES)[number] | undefined = isTar
     ? ['', t`This is a tar archive.`, 'tar -xf FILE']
     : ARCHIVES.find(([mark]) => start.startsWith(mark));
-  if (archive !== undefined)
-    throw new WizardError('bad-input', archive[1], {
+  if (archive !== undefined) {
+    const [, what, command] = archive;
+    throw new WizardError('bad-input', what, {
       why: t`Extract it and use the extracted files.`,
-      next: [t`Extract it:`, archive[2]],
+      next: [t`Extract it:`, command],
     });
+  }
   const document = DOCUMENTS.find(([mark]) => start.startsWith(mark));
-  if (document !== undefined)
-    throw new WizardError('bad-input', document[1], {
+  if (document !== undefined) {
+    const [, what] = document;
+    throw new WizardError('bad-input', what, {
       why: t`Save the certificate inside it as a separate file and use that file.`,
     });
+  }
 }
 
 function readBlocks(bytes: Buffer): PemBlock[] {
@@ -94,6 +101,7 @@ function readBlocks(bytes: Buffer): PemBlock[] {
         'keytool -importkeystore -srckeystore FILE -destkeystore FILE.p12 -deststoretype pkcs12',
       ],
     });
+  // A file without PEM markers may be DER, or else text that contains base64.
   const label = bytes.includes('-----BEGIN ') ? undefined : detectPemLabel(bytes);
   if (label !== undefined) return [{ label, der: bytes, headers: [] }];
   const text = decodeText(bytes);
@@ -146,6 +154,7 @@ function readPkcs7(der: Buffer): Buffer[] {
   try {
     const [type, wrapper] = readSequence(berToDer(der));
     if (readOid(type) !== OID.signedData) return [];
+    // 0xa0 is the tag `[0]`: first around the signed data, then, inside it, around the certificates.
     const signedData = readSequence(expectTag(wrapper, 0xa0).content);
     const certificates = signedData.find(({ tag }) => tag === 0xa0);
     return readElements(certificates?.content ?? Buffer.alloc(0))

@@ -1,4 +1,4 @@
-/** Private keys in PEM files: opened, compared with a certificate, put under a passphrase. */
+/** Reads private keys from PEM, compares them with certificates, and encrypts them with a passphrase. */
 
 import { createPrivateKey, type KeyObject } from 'node:crypto';
 import { WizardError } from '../base/errors.ts';
@@ -62,6 +62,9 @@ function readScheme(der: Buffer): string {
   }
 }
 
+/**
+ * A key whose `open` always throws. It counts as unencrypted, so that the user is not asked for a useless passphrase.
+ */
 const createUnusableKey = (why: string, command: string): KeyFile => ({
   encrypted: false,
   open: () => {

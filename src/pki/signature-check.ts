@@ -3,7 +3,7 @@ import { t } from '../base/language.ts';
 import { type Certificate, isSignedBy } from './certificate.ts';
 import { createProblem, formatCertificateName, type VerifyProblem } from './problems.ts';
 
-/** Signature algorithms that Go refuses, by openssl's names and Go's. */
+/** Signature algorithms that Go refuses, from openssl's name to Go's. */
 const INSECURE: Readonly<Record<string, string>> = {
   md5WithRSAEncryption: 'MD5-RSA',
   sha1WithRSAEncryption: 'SHA1-RSA',
@@ -36,7 +36,7 @@ export function findSignatureProblem(child: Certificate, parent: Certificate): V
       t`is signed with ${algorithm}, which Go rejects as insecure.`,
       `x509: cannot verify signature: insecure algorithm ${INSECURE[algorithm]}`,
     );
-  // An algorithm without a name here is one that Go does not know.
+  // An algorithm that is still a dotted OID has no name in oids.ts, and Go does not know it either.
   if (/^[\d.]+$/.test(algorithm))
     return createProblem(
       child,
@@ -61,6 +61,7 @@ export function findSignatureProblem(child: Certificate, parent: Certificate): V
   );
 }
 
+/** By Node's key type: Go's name for it, its Go type, and Go's message for a wrong signature. */
 const GO_KEYS: Readonly<Record<string, { name: string; type: string; error: string }>> = {
   rsa: { name: 'RSA', type: '*rsa.PublicKey', error: 'crypto/rsa: verification error' },
   ec: { name: 'ECDSA', type: '*ecdsa.PublicKey', error: 'x509: ECDSA verification failure' },

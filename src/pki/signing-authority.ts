@@ -7,7 +7,10 @@ import { mapWithKeyThreads } from './keys.ts';
 import { issueLeaf } from './leaf.ts';
 import type { Anchor, CertificateAuthority } from './types.ts';
 
-/** @param now epoch milliseconds */
+/**
+ * @param cas the CA for the client port, and the one for the peer port
+ * @param now returns epoch milliseconds
+ */
 export const createAuthority = (cas: Readonly<Record<Anchor, OpenCa>>, now: () => number): CertificateAuthority => ({
   issue: (specs) =>
     mapWithKeyThreads(specs, async (spec) => {

@@ -14,7 +14,7 @@ export interface LeafSpec {
   /** Unique in the cluster: `pi1/server`, `pi1/peer`, `pi1/client`, `client/root`. */
   id: string;
   role: LeafRole;
-  /** Member name; absent for bundles that stay on the controller. */
+  /** Member name; absent for client certificates that stay on this computer. */
   host?: string;
   anchor: Anchor;
   commonName: string;
@@ -42,6 +42,7 @@ export interface CertificateInfo {
   commonName?: string;
   organization?: string;
   issuer: string;
+  /** Upper-case hex. */
   serial: string;
   dnsNames: string[];
   ipAddresses: string[];

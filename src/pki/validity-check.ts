@@ -1,4 +1,4 @@
-/** Checks one certificate at its place in a chain: Go's Certificate.isValid. */
+/** Checks one certificate at its position in a chain: Go's Certificate.isValid. */
 
 import { formatCount } from '../base/format.ts';
 import { t } from '../base/language.ts';
@@ -6,7 +6,7 @@ import type { Certificate } from './certificate.ts';
 import { getValidity } from './expiry.ts';
 import { createProblem, type VerifyProblem } from './problems.ts';
 
-/** leaf: the certificate that is verified; the others by the pool that they come from. */
+/** `leaf` is the certificate that is verified, and `root` any trusted certificate, whether self-signed or not. */
 export type ChainPosition = 'leaf' | 'intermediate' | 'root';
 
 /** Go prints the same form; certificates have no fractions of a second. */
@@ -19,7 +19,7 @@ const formatTime = (moment: number): string => new Date(moment).toISOString().re
  */
 export function findValidityProblem(
   certificate: Certificate,
-  place: ChainPosition,
+  position: ChainPosition,
   below: readonly Certificate[],
   now: number,
 ): VerifyProblem | undefined {
@@ -37,24 +37,25 @@ export function findValidityProblem(
   if (validity === 'not-yet-valid')
     return createProblem(
       certificate,
-      place === 'leaf' ? 'not-yet-valid' : 'ca-not-yet-valid',
+      position === 'leaf' ? 'not-yet-valid' : 'ca-not-yet-valid',
       t`is not valid before ${formatTime(notBefore)}; the current time is ${formatTime(now)}.`,
       `${goPrefix} is before ${formatTime(notBefore)}`,
     );
   if (validity === 'expired')
     return createProblem(
       certificate,
-      place === 'leaf' ? 'expired' : 'ca-expired',
+      position === 'leaf' ? 'expired' : 'ca-expired',
       t`expired at ${formatTime(notAfter)}; the current time is ${formatTime(now)}.`,
       `${goPrefix} is after ${formatTime(notAfter)}`,
     );
-  if (place === 'intermediate' && !(hasBasicConstraints && info.isCa))
+  if (position === 'intermediate' && !(hasBasicConstraints && info.isCa))
     return createProblem(
       certificate,
       'issuer-not-ca',
       t`cannot sign certificates: its basic constraints lack CA:TRUE.`,
       'x509: certificate is not authorized to sign other certificates',
     );
+  // The leaf does not count.
   const casBelow = below.length - 1;
   if (pathLength !== undefined && casBelow > pathLength)
     return createProblem(

@@ -25,7 +25,7 @@ export interface VerifyInput {
   roots: string;
   /** The leaf's side of the handshake. */
   purpose: Purpose;
-  /** The DNS name or address that was dialed; absent where Go checks none, as a server of its clients. */
+  /** The DNS name or address that was dialed; absent if Go checks none, as when a server verifies a client. */
   name?: string;
   /** Epoch milliseconds. */
   now: number;
@@ -109,17 +109,18 @@ function findNameProblem(leaf: Certificate, dialled: string): VerifyProblem[] {
 
 /** Go's HostnameError. */
 function formatNameError(isAddress: boolean, { dnsNames, ipAddresses }: CertificateInfo, name: string): string {
-  const valid = isAddress ? ipAddresses : dnsNames;
-  if (isAddress && valid.length === 0)
+  const validNames = isAddress ? ipAddresses : dnsNames;
+  if (isAddress && validNames.length === 0)
     return `x509: cannot validate certificate for ${name} because it doesn't contain any IP SANs`;
-  if (valid.length >= 100)
-    return `x509: certificate is valid for ${valid.length} ${isAddress ? 'IP SANs' : 'names'}, but none matched ${name}`;
-  return valid.join(', ') === ''
+  // From 100 names on, Go prints only their number.
+  if (validNames.length >= 100)
+    return `x509: certificate is valid for ${validNames.length} ${isAddress ? 'IP SANs' : 'names'}, but none matched ${name}`;
+  return validNames.join(', ') === ''
     ? `x509: certificate is not valid for any names, but wanted to match ${name}`
-    : `x509: certificate is valid for ${valid.join(', ')}, not ${name}`;
+    : `x509: certificate is valid for ${validNames.join(', ')}, not ${name}`;
 }
 
-/** Every certificate that lists usages, from leaf to trust anchor, must list this one or any. */
+/** Every certificate that lists usages, from leaf to trust anchor, must list this one or anyExtendedKeyUsage. */
 function findUsageProblem(chain: readonly Certificate[], purpose: Purpose): VerifyProblem | undefined {
   const usage = purpose === 'server' ? 'serverAuth' : 'clientAuth';
   const unfitCertificate = chain.find(
