@@ -19,6 +19,7 @@ export function planAdoptedTrust(cluster: ClusterView, view: HostView): Action[]
   const trustedPem = joinPem(
     [client, peer].flatMap((ca) => ca?.certificatePem.split(/(?<=-----END CERTIFICATE-----\n)/) ?? []),
   );
+  // `view.former` has the member's original settings.
   const files = listTrustFiles(view.former).flatMap((path): FileChange[] => {
     const existingFile = facts.files[path];
     if (existingFile === undefined || existingFile.content === trustedPem) return [];
@@ -28,6 +29,7 @@ export function planAdoptedTrust(cluster: ClusterView, view: HostView): Action[]
       { path, content: { kind: 'text', text: trustedPem }, mode, owner, group, change: 'replace', before, reason },
     ];
   });
+  // An interrupted run may have written the files already, without restarting the member.
   if (files.length === 0 && !hasOldTrust(cluster, view)) return [];
   return [
     ...buildFilesAction(view, { files, reasons: files.map(({ path, reason }) => `${path}: ${reason}`) }),

@@ -44,12 +44,16 @@ export const isTrustUpdateOnly = ({ input: { state } }: Pick<ClusterView, 'input
 export function planConversion({ input }: ClusterView, view: HostView): Action[] {
   const { name, former, layout, runtime, process, facts } = view;
   const { serviceName } = layout;
+  // `former` is set while the member still has its original setup. A static pod, which the kubelet (an "agent") runs,
+  // has no service to replace.
   if (former === undefined || serviceName === undefined || runtime.hasAgent) return [];
   const init = getInit(facts.init);
   // The original service is stopped for good if its name is not the cluster's own.
   const otherService = former.service === serviceName ? undefined : former.service;
   const why = t`It belongs to the previous unit and would affect the new one; nothing is deleted.`;
   return [
+    // Three steps: move the old unit's drop-ins aside, stop a service of another name, and give the data to etcd's
+    // user.
     ...runtime.listOverrides(view).flatMap((path) => planMoveAside(name, layout, path, input.stamp, why)),
     ...(otherService === undefined
       ? []
@@ -73,7 +77,10 @@ export function planConversion({ input }: ClusterView, view: HostView): Action[]
   ];
 }
 
-/** Flags whose change needs no sentence of its own: the wizard sets them, etcd stores them in its data, or other findings explain them. */
+/**
+ * Flags whose change is not reported: the wizard sets them, etcd stores them in its data, or other findings explain
+ * them.
+ */
 const UNREPORTED_FLAGS = [
   /^(name|data-dir|wal-dir|config-file|initial-.*)$/,
   /^(listen|advertise)-(client|peer)-urls$/,
@@ -97,13 +104,13 @@ export function listNoticeableChanges(
   after: Readonly<Record<string, string>>,
 ): string[] {
   const newHosts = getUrlHosts(after['listen-client-urls']);
-  const lostHosts = getUrlHosts(before['listen-client-urls']).filter(
+  const droppedListenHosts = getUrlHosts(before['listen-client-urls']).filter(
     (host) => !newHosts.includes(host) && host !== 'localhost',
   );
   const changes: string[] = [];
-  if (lostHosts.length > 0) {
-    const wasEverywhere = lostHosts.some((host) => ['0.0.0.0', '[::]'].includes(host));
-    const where = wasEverywhere ? t`at every address of the host` : t`at ${formatList(lostHosts)}`;
+  if (droppedListenHosts.length > 0) {
+    const wasEverywhere = droppedListenHosts.some((host) => ['0.0.0.0', '[::]'].includes(host));
+    const where = wasEverywhere ? t`at every address of the host` : t`at ${formatList(droppedListenHosts)}`;
     changes.push(t`Clients can reach a member only at its own address and locally on its host, no longer ${where}.`);
   }
   const oldUrls = before['listen-client-urls'] ?? '';

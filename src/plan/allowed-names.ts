@@ -14,6 +14,7 @@ import { isRenewal, isRepair, isRestore, postponesOtherWork } from './allowed.ts
 import { type Findings, stop, warn } from './finding.ts';
 import { type ClusterView, type HostView, inspectFile, tryInspect } from './view.ts';
 
+/** A port that can require a name in the certificates of those who connect to it. */
 export type GuardedPort = keyof typeof ALLOWED_NAME_FLAGS;
 export const GUARDED_PORTS: readonly GuardedPort[] = ['client', 'peer'];
 
@@ -37,6 +38,7 @@ export function listEffectiveNames(cluster: Pick<ClusterView, 'state' | 'hosts'>
 export function getAllowedNames(cluster: ClusterView, view: HostView): AllowedNames {
   const { allowedNames } = cluster.input.profile.ca;
   const delayedPorts = listDelayedPorts(cluster);
+  // On a port that cannot require the name yet, only a member that already does so keeps its flag.
   const ports = GUARDED_PORTS.filter(
     (port) => !delayedPorts.includes(port) || getEffectiveName(view, port) === allowedNames[port],
   );
@@ -62,6 +64,7 @@ function canRequireName(cluster: ClusterView, port: GuardedPort, name: string): 
   if (members.every((view) => getEffectiveName(view, port) === name)) return true;
   if (listEffectiveNames(cluster)[port].some((other) => other !== name)) return false;
   const hostCertificates = members.flatMap(({ facts, layout }) =>
+    // A slot is a certificate's role on the host, such as `server`, `peer` or `client`.
     Object.entries(layout.certificates)
       .filter(([slot]) => (slot === 'peer') === (port === 'peer'))
       .map(([, { cert }]) => inspectFile(input, facts.files[cert])),
@@ -89,7 +92,10 @@ export const describePatroniLockout = (profileArg: string) => ({
   ],
 });
 
-/** Only a run that would cause the lockout stops. A cluster that has it must still get its renewals, repairs and backups. */
+/**
+ * Stops a run that would lock Patroni out. If the setting is in effect already, or the run is maintenance such as a
+ * renewal or a repair, it only warns, so that the cluster can still be maintained.
+ */
 export function checkPatroniLockout({ input, hosts, profileArg }: ClusterView): Findings {
   if (input.profile.ca.allowedNames.client === undefined || !usesPatroni(input.profile)) return [];
   const isMaintenance = isRenewal(input) || isRepair(input) || postponesOtherWork(input) || isRestore(input);

@@ -1,5 +1,6 @@
 /**
- * How an operation may differ from a replay, and the kinds of operations that follow from that.
+ * How an operation, such as an upgrade, may differ from a replay (a run that makes the hosts match the profile), and
+ * the kinds of operations that follow from that.
  *
  * An operation declares switches in `Operation.allowed`; a replay declares none. It declares only what no other switch implies: the
  * functions below derive the rest. Which fields of the profile an operation applies is a separate question: see `Operation.owns`.
@@ -12,7 +13,10 @@ interface Workload {
   renews?: 'due' | 'all';
   /** Set by `doctor --fix`. */
   repairs?: true;
-  /** Set by a restart, the drill and a client's hand-off. Read it with {@link postponesOtherWork}. */
+  /**
+   * Set by a restart, the failover drill, and the hand-off of files to a client. Read it with {@link
+   * postponesOtherWork}.
+   */
   postpones?: true;
   /** The command to repeat when a check recommends `--take-over`. Default: a replay. */
   takeOverCommand?: string;
@@ -39,8 +43,8 @@ interface MemberChanges {
   /** The cluster gets new peer URLs. `https`: `doctor --fix` turns on TLS. `profile`: `member update` applies new addresses. */
   peerUrls?: 'https' | 'profile';
   /**
-   * A member change runs while `member update` is unfinished. The change must not finish that move, so members keep the URLs that the
-   * cluster lists, and only a joining host is set up.
+   * A member change runs while a move to new addresses (`member update`) is unfinished. The change must not finish that
+   * move, so members keep the URLs that the cluster lists, and only a joining host is set up.
    */
   isMidMove?: true;
 }
@@ -55,8 +59,8 @@ interface Restore {
 /** `upgrade`, and its rollback after a failure. */
 interface Upgrade {
   /**
-   * `upgrade`: etcd's packages are upgraded. A map: the rollback from a first release archive names, by host, the etcd that the host
-   * returns to.
+   * `upgrade`: etcd's packages are upgraded. A map is set by the rollback of a first switch to a release archive: by
+   * host, the etcd that the host had before.
    */
   packages?: 'upgrade' | Readonly<Record<string, PreviousEtcd>>;
   /** Set by an upgrade to a release archive or an image. */

@@ -22,6 +22,7 @@ import type { HostView } from './view.ts';
 
 /** The version that a member runs or last ran, if known. */
 export function getPresentVersion(view: HostView): string | undefined {
+  // `process` is the member's running etcd, and `podVersion` the version in a static pod's manifest.
   const { facts, process, hasStarted, archive, podVersion } = view;
   if (podVersion !== undefined) return hasStarted ? podVersion : undefined;
   if (process?.version !== undefined) return process.version;
@@ -47,7 +48,8 @@ export function findVersionChange(view: HostView): { from: string; to: string } 
 /** The reasons to restart a running member because it gets another etcd binary. */
 export function listProgramChanges(view: HostView): string[] {
   const { archive, process, returnsTo } = view;
-  // An etcd that was installed by hand returns to the same path, so no file of the service changes.
+  // `returnsTo` is set by a rollback from an archive to the previous etcd. If that was installed by hand, it returns to
+  // the same path, so no changed file of the service would cause the restart.
   if (returnsTo && parseVersionFolder(process?.exe ?? '')) return [`etcd ${getPresentVersion(view)} → ${view.version}`];
   if (process?.exe === undefined || archive?.version === undefined) return [];
   const wantedBinary = posix.join(getVersionFolder(archive.version), 'etcd');
@@ -64,6 +66,7 @@ export function listProgramChanges(view: HostView): string[] {
 /** Sends and unpacks the archive without touching the running program. */
 export function planArchiveTransfer({ name, archive }: HostView): Action[] {
   if (!archive?.needsTransfer || archive.entry === undefined) return [];
+  // `entry` is the archive as the profile names it, and `fact` what this computer found in it.
   const { entry, fact, version = '', sha256 = '' } = archive;
   const file = posix.basename(getArchiveSource(entry).replace(/[?#].*$/, ''));
   const folder = getVersionFolder(version);

@@ -1,4 +1,7 @@
-/** Remedies that tell the user to name an archive in the profile. The app offers a key in their place. */
+/**
+ * Remedies that tell the user to edit the profile's release archive. The interactive app recognizes these texts, and
+ * offers a shortcut key instead.
+ */
 import { t } from '../base/language.ts';
 
 export const ARCHIVE_STEPS = {

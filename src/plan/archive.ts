@@ -39,10 +39,11 @@ export const getArchiveSource = ({ url, path }: ArchiveEntry): string => url ?? 
 
 export function inspectHostArchive(input: PlanInput, { files }: HostFacts, goArch: string): HostArchive {
   const { etcd } = input.profile;
+  // CURRENT is the symlink to the folder of the active version.
   const installed = parseVersionFolder(files[CURRENT]?.target ?? '');
   const entry = etcd.archives.find(({ arch }) => arch === goArch);
-  const base = { installed, conflicting: [] };
-  if (entry === undefined || !isReleasedArch(goArch)) return { ...base, needsTransfer: false, needsSwitch: false };
+  const defaults = { installed, conflicting: [] };
+  if (entry === undefined || !isReleasedArch(goArch)) return { ...defaults, needsTransfer: false, needsSwitch: false };
   const fact = input.archives?.found[goArch];
   const knownArchive = fact ?? findResolvedArchive(input, entry, goArch);
   const version = knownArchive?.version ?? etcd.version ?? parseReleaseName(getArchiveSource(entry))?.version;
@@ -52,13 +53,14 @@ export function inspectHostArchive(input: PlanInput, { files }: HostFacts, goArc
   if (installed === version) folders.push(CURRENT);
   // Each unpacked archive has a file in the format of sha256sum.
   const checksumsOnHost = folders.flatMap((folder) => files[getChecksumFile(folder)]?.content?.split(' ', 1) ?? []);
-  // Official releases never change, so a computer that does not know the checksum need not download one to see that it is there.
+  // Official releases never change, so if the expected checksum is unknown, any unpacked copy of that version counts.
+  // That saves a download.
   const isOfficial = entry.url?.startsWith(`${RELEASES_URL}/`) === true;
   const isUnpacked = sha256 === undefined ? isOfficial && checksumsOnHost.length > 0 : checksumsOnHost.includes(sha256);
   const isLinked = (program: string) => files[getProgramLink(program)]?.target === getLinkTarget(program);
   const needsTransfer = version === undefined || !isUnpacked;
   return {
-    ...base,
+    ...defaults,
     entry,
     fact,
     version,

@@ -35,9 +35,9 @@ const isTimerStillToBeSetUp = (
 };
 
 /**
- * Warns of a member or timer that would not start at boot. A replay enables it, so the warning has commands only for a
- * renewal or a kubeadm control plane, where the run does not. An adopted member is skipped, because it gets its service
- * by this plan.
+ * Warns of a member or timer that would not start at boot. Most runs enable it themselves. A renewal does not, nor does
+ * any run on a kubeadm control plane, so there the warning includes the commands. A member that still has the setup
+ * from before its adoption is skipped, because this plan creates its service.
  */
 export const checkBoot: Check = ({ input, hosts }) =>
   hosts.map(({ name, hasStarted, former, layout, facts, isControlPlane }) => {
@@ -45,7 +45,8 @@ export const checkBoot: Check = ({ input, hosts }) =>
     const missing = listBootServices(profile, layout, jobs).filter(
       (each) => facts.services[each]?.enabled === false && !isTimerStillToBeSetUp(facts, each, jobs),
     );
-    if (!hasStarted || former || missing.length === 0) return [];
+    const isAdopted = former !== undefined;
+    if (!hasStarted || isAdopted || missing.length === 0) return [];
     const { enable } = getInit(facts.init);
     return warn('not-at-boot', [name], {
       what: describeMissingStart(name, missing.join(', ')),

@@ -8,6 +8,7 @@ import { compareNames } from './leaves.ts';
 
 /** @returns such as "add etcd.home.lab"; empty for first certificates and plain renewals */
 export function listCertificateChanges(due: readonly DueLeaf[]): string[] {
+  // `leaf` describes the new certificate, and `found` is the existing one.
   const replacements = due.flatMap(({ leaf, found }) => (found === undefined ? [] : [{ leaf, found }]));
   const comparisons = replacements.flatMap(({ leaf, found }) => [
     compareNames(leaf.dnsNames, found.dnsNames, (name) => name.toLowerCase()),

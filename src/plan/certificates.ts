@@ -46,6 +46,9 @@ function listLeaves(cluster: ClusterView): LeafSpec[] {
   });
 }
 
+/**
+ * A host's certificates. While members move to new addresses, the server and peer certificates keep the old ones too.
+ */
 function listHostLeaves(cluster: ClusterView, view: HostView): LeafSpec[] {
   const oldAddresses = listKeptAddresses(cluster, view);
   return listLeaves(cluster)
@@ -60,6 +63,7 @@ export const checkHostCertificates = (cluster: ClusterView, view: HostView): Due
     const { layout, facts } = view;
     const { cert, key } = getPairPaths(layout, leaf);
     const file = facts.files[cert];
+    // A file that exists but was not read counts as empty.
     const checked = checkLeaf(cluster, leaf, file && (file.content ?? ''), (found) =>
       findKeyReasons(cluster.input, leaf, found, facts.files[key]),
     );
@@ -124,6 +128,7 @@ function checkLeaf(
     ...findReasons(cluster, leaf, chain),
     ...checkKey(found),
   ];
+  // A correct certificate is still replaced if a newer one was requested from an external CA.
   if (reasons.length === 0) return { leaf, found, reasons: findNewerRequest(cluster.input, leaf, found) };
   const cas = cluster.cas[leaf.anchor] ?? [];
   const isForeign = cas.length > 0 && findNearestCa(found, cas, chain.slice(1)) === undefined;
@@ -141,6 +146,7 @@ function findReasons(
 ): string[] {
   if (!canSign(input.state)) return [];
   const phase = input.state.rotation?.phase;
+  // During a CA rotation: which of the old and new CAs signed the certificate.
   const signingCa = phase && found && findNearestCa(found, cas[leaf.anchor] ?? [], intermediates);
   // Until all members trust the new CA, a certificate from either CA stays.
   const expectedIssuer = (phase === 'trust' ? signingCa : undefined) ?? ca[leaf.anchor];
@@ -170,8 +176,9 @@ function getToleratedAdditions(input: PlanInput, leaf: LeafSpec, found: Certific
  */
 function findKeyReasons(input: PlanInput, leaf: LeafSpec, found: CertificateInfo, key: FileFact | undefined): string[] {
   if (key === undefined) return [t`its private key is missing`];
+  // What this computer recorded when it last wrote this certificate and key.
   const issued = input.state.issued[leaf.id];
-  // The host does not derive the public half of a key that is known here.
+  // The host skips deriving the public key if the key's checksum is the recorded one. The recorded certificate has it.
   const recordedCertificate =
     issued && issued.keySha256 === key.sha256 ? tryInspect(input, issued.certificatePem) : undefined;
   const publicKey = key.publicKey ?? recordedCertificate?.publicKey;

@@ -25,13 +25,17 @@ interface ClientLogin {
   login: string;
 }
 
-/** A copy on a host that no command can update: the doctor made it, or a release that did not record the login. */
+/**
+ * A copy on a host that no command can update, because the doctor or an older etcd-wizard made it without recording the
+ * login.
+ */
 interface OtherCopy {
   client: string;
   /** "sensor on 10.0.40.1" */
   description: string;
 }
 
+/** A location to which a client's certificate and key were copied. */
 export type ClientPlace = ClientFolder | ClientLogin | OtherCopy;
 
 export interface ClusterClients {
@@ -65,6 +69,7 @@ function nameOtherCopies({ places }: ClusterClients, client: string): string[] {
   return copies.length > 0 ? [t`Then replace the copies of these files yourself: ${formatList(copies)}.`] : [];
 }
 
+/** @returns an empty list, which `flatMap` drops, for a copy that no command can update */
 function formatUpdate(profileArg: string, place: ClientPlace): string | [] {
   const { client } = place;
   if ('description' in place) return [];

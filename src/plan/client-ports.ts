@@ -25,7 +25,8 @@ export function findFormerPorts(
     const readFile = () => getRuntime(layout).readConfiguration(facts.files[layout.confFile]?.content ?? '')?.variables;
     const urls = readProcessSettings(process).ETCD_LISTEN_CLIENT_URLS ?? readFile()?.ETCD_LISTEN_CLIENT_URLS ?? '';
     const listeningPorts = urls.split(',').map((url) => Number(URL.parse(url)?.port));
-    return listeningPorts[0] && !listeningPorts.includes(clientPort) ? [[name, listeningPorts[0]] as const] : [];
+    const [firstPort] = listeningPorts;
+    return firstPort && !listeningPorts.includes(clientPort) ? [[name, firstPort] as const] : [];
   });
   return ports.length > 0 ? Object.fromEntries(ports) : undefined;
 }

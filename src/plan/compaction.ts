@@ -1,6 +1,6 @@
 /**
- * Members that earlier releases set up keep every old revision of their keys. A replay turns on auto-compaction for
- * them, and says so.
+ * Members that earlier releases of etcd-wizard set up keep every old revision of their keys. A replay (a run that
+ * applies the whole profile) turns on auto-compaction for them, and says so.
  */
 import { formatList } from '../base/format.ts';
 import { t } from '../base/language.ts';
@@ -11,6 +11,7 @@ import { type Findings, note } from './finding.ts';
 import type { Action } from './types.ts';
 import type { ClusterView, HostView } from './view.ts';
 
+/** Whether an existing member's present configuration (`current`) has no auto-compaction. */
 const keepsHistory = ({ hasStarted, current }: HostView): boolean =>
   hasStarted && current !== undefined && current.ETCD_AUTO_COMPACTION_RETENTION === undefined;
 

@@ -5,9 +5,9 @@
 import type { Plan } from './types.ts';
 
 /**
- * Plans are the same if they have the same actions, and the same stops and warnings. Folder names agree, since all
- * plans of a run share one timestamp. Two things are ignored: measured round trips, which differ each time and only
- * serve advice; and the order of actions, which depends on the current leader.
+ * Plans are the same if they have the same actions, and the same blocking findings and warnings. Timestamps in the
+ * names of backup folders do not differ, since all plans of a run share one. Two things are ignored: measured round
+ * trips, which differ each time and only serve advice; and the order of actions, which depends on the current leader.
  */
 export function isSamePlan(left: Plan, right: Plan): boolean {
   const serialize = ({ actions, findings }: Plan) =>

@@ -1,4 +1,7 @@
-/** What the controller's state folder holds of a cluster. Pure data. */
+/**
+ * What the controller, the computer that runs etcd-wizard, stores about a cluster in its state folder. Pure data. A
+ * "replay" is a run that makes the hosts match the profile, and a "leaf id" names a certificate, such as `pi1/server`.
+ */
 
 import type { Anchor, CertificateInfo, LeafSpec } from '../pki/types.ts';
 import type { ReleasedArch } from '../profile/releases.ts';
@@ -14,7 +17,7 @@ export interface ControllerState {
   issued: Record<string, { certificatePem: string; keySha256: string; imported?: true }>;
   /** Client bundles on this controller: common name → certificate. */
   clients: Record<string, string>;
-  /** Requests that are open or came back, by leaf id. */
+  /** Signing requests to an external CA, whether still open or already signed, by leaf id. */
   requests?: Record<string, RequestRecord>;
   /** By member name, after `adopt` and until the first replay has changed all members. */
   adopted?: Record<string, AdoptedMember>;
@@ -37,7 +40,7 @@ export interface ControllerState {
   uninstall?: string;
   /** Operations that a run began and no run has finished. */
   operations?: UnfinishedOperation[];
-  /** Where the profile had the external CA when the cluster was last verified. */
+  /** The location of the external CA, as the profile named it when the cluster was last verified. */
   caPlace?: string;
   /** Ids of all members that the cluster was seen to have, hexadecimal. Snapshots are recognized by them. */
   memberIds?: string[];
@@ -49,7 +52,10 @@ export interface ControllerState {
   bootstrappedAt?: number;
 }
 
-/** An entry of the journal. Restores, uninstalls and CA rotations have records of their own. */
+/**
+ * An entry of the journal, the list of unfinished operations. Restores, uninstalls and CA rotations have records of
+ * their own.
+ */
 export interface UnfinishedOperation {
   /** `replay`, or one that a feature has registered. */
   kind: string;
@@ -59,8 +65,12 @@ export interface UnfinishedOperation {
   begunAt: number;
   /** Names of members that leave or join. */
   members: string[];
+  /** What the operation decided at its start, for the run that continues it. */
   decided: {
-    /** These three describe a member change, because the profile forgets them once it has the new hosts. */
+    /**
+     * The next three describe a member change: the ID and host of the member that leaves, and the cluster's client URLs
+     * before the change. The profile forgets them once it has the new hosts.
+     */
     leavingId?: string;
     retires?: ProfileHost;
     formerUrls?: string[];
@@ -85,7 +95,10 @@ export interface RestoreRecord {
   rescue?: RescueRecord;
 }
 
-/** What a rescue has decided. Once members are stopped, their hosts cannot show it again. */
+/**
+ * The decisions of a rescue, which rebuilds a cluster that has lost its quorum from the remaining members. They are
+ * stored because the hosts no longer show them once the members are stopped.
+ */
 export interface RescueRecord {
   /** The hosts that are left out. */
   gone: string[];
@@ -164,6 +177,7 @@ export interface Rotation {
   signer?: Profile['ca'];
 }
 
+/** The old or the new CA of a rotation. */
 export interface CaPart {
   certificatePem: string;
   chainPem?: string;
@@ -180,16 +194,17 @@ export interface KnownCa {
   chainPem?: string;
 }
 
+/** A signing request to an external CA. */
 export interface RequestRecord {
   csrPem: string;
   /** base64 DER SubjectPublicKeyInfo: assigns returned certificates to requests, whatever their file names. */
   publicKey: string;
   keySha256: string;
-  /** Continues the change of members that needs the certificate; absent: a replay does. */
+  /** The command that continues the member change which needs the certificate. If absent, a replay installs it. */
   command?: string;
   /** Continues the operation that waits for the certificate. Default: `command`. */
   resume?: string;
-  /** Its pending key should be on this machine, but is missing or another one. */
+  /** The request's private key should be on this computer, but is missing or does not match. */
   lost?: true;
   spec: LeafSpec;
   /** The returned certificate, followed by those that came with it. */

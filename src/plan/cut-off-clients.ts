@@ -16,28 +16,28 @@ const KUBERNETES_PREFIX = '/registry/';
 /**
  * With authentication on, the JSON gateway refuses every certificate that has a common name, even root's. A certificate
  * without one identifies no user, so its client needs a password.
- * @param isLoss the cluster serves these clients now
+ * @param isLoss the cluster serves these clients now, so the warnings are about access that they lose
  */
 export function warnOfAuthentication({ ca, certificates: { clients } }: Profile, isLoss: boolean): Findings {
-  const loss = isLoss && { isLoss };
+  const lossField = isLoss && { isLoss };
   const clientsWithCommonName = clients.flatMap(({ commonName, anonymous }) =>
     anonymous || WITHOUT_GATEWAY.includes(commonName) ? [] : [commonName],
   );
   const anonymousClients = clients.flatMap(({ commonName, anonymous }) => (anonymous ? [commonName] : []));
-  // A required client name has closed the gateway already.
+  // If the client port requires a name in certificates, the JSON gateway rejects all requests anyway.
   const hasGateway = ca.allowedNames.client === undefined;
   return [
     hasGateway &&
       warn('json-clients-refused', [], {
         what: t`curl and other JSON clients will be refused with the certificates of ${formatList(clientsWithCommonName)}.`,
         why: t`A key prefix turns on authentication for the whole cluster. etcdctl and gRPC libraries keep working. etcd-wizard cannot know which of your programs use the JSON API.`,
-        ...loss,
+        ...lossField,
       }),
     anonymousClients.map((client) =>
       warn('password-required', [], {
         what: t`${client} will be refused unless it logs in with its password.`,
         why: t`Its certificate has no common name. The password is in clients/${client}.password in the cluster’s state folder.`,
-        ...loss,
+        ...lossField,
       }),
     ),
   ];
@@ -48,6 +48,7 @@ export function warnOfKubernetes(profile: Profile, isLoss: boolean): Findings {
   return (['kubeadm', 'k3s'] as const).map((kind) => {
     const client = listConnected(profile).find((each) => each.kind === kind)?.client ?? getOwnClient(kind);
     const { access } = profile.certificates.clients.find(({ commonName }) => commonName === client) ?? {};
+    // A client without `access` has no limits.
     if (access === undefined) return undefined;
     if (access.some(({ prefix, may }) => may === 'write' && KUBERNETES_PREFIX.startsWith(prefix))) return undefined;
     return warn('kubernetes-refused', [], {

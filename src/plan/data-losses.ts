@@ -39,6 +39,7 @@ export interface RestorePoint {
   memberIds: string[];
 }
 
+/** The data that a restore puts in place. */
 export interface RestoredData extends RestorePoint {
   /** The plan already says how far the serving members are ahead. */
   isCompared: boolean;
@@ -82,17 +83,20 @@ export function listDataToRead(input: PlanInput, plan: Plan, restored?: Restored
 
 /** A member that gets new data in a new folder leaves its old data where it is. */
 function listDataLeftBehind(view: HostView): (DataFolder | UnreadData)[] {
+  // `returns`: the host had a member of this cluster, and gets new data in this run. `current` is its present
+  // configuration.
   const { name: host, returns, current, layout } = view;
   const from = current?.ETCD_DATA_DIR;
   if (!returns || from === undefined || from === layout.dataDir) return [];
   const missing = listMissingFormerDisks(view);
   if (missing.length === 0) return [{ host, from }];
   const problem = t`Its disk is not mounted at ${formatList(missing)}.`;
-  // A member that does not wait for the disk may have its data below the mount point.
+  // A disk is "guarded" if the member's service waits for it. If not, the data may lie below the bare mount point.
   const isGuarded = missing.some((point) => listGuardedDisks(view).includes(point));
   return [isGuarded ? { host, problem } : { host, from, problemIfEmpty: problem }];
 }
 
+/** Whether the action moves etcd data aside. The empty member that Debian's package starts does not count. */
 function isDataFolder({ facts, retired }: PlanInput, { host, from }: ActionOf<'move-aside'>): boolean {
   const hostFacts = retired?.host.name === host ? retired.facts : facts.find((each) => each.host === host);
   const process = hostFacts?.etcdProcesses.find(({ dataDir }) => dataDir === from);
@@ -109,6 +113,7 @@ export function withDataLosses(input: PlanInput, plan: Plan, { readings, restore
   const restorePoints = restored ? [restored] : earlier;
   // Revisions can be compared only with a restore point that has the same members.
   const findPoint = ({ content }: ReadData) => restorePoints.findLast(({ memberIds }) => hasMember(content, memberIds));
+  // With undefined, this lists the data that matches no restore point.
   const listData = (point: RestorePoint | undefined) => dataAtRisk.filter((data) => findPoint(data) === point);
   return {
     ...plan,
@@ -144,6 +149,7 @@ function adviseStart(cluster: ClusterView, readable: readonly ReadData[]): Findi
   const { serves, input, hosts, profileArg } = cluster;
   if (serves || input.state.restore?.exchanges) return [];
   const voters = listPresentVoters(cluster);
+  // A member can start only from its own old data (`returns`), and needs its write-ahead log.
   const hostsThatCannotStart = hosts.filter(
     ({ returns, facts, layout }) => !returns || !facts.dataDirs[layout.walDir ?? layout.dataDir]?.hasWal,
   );
@@ -163,6 +169,7 @@ function adviseStart(cluster: ClusterView, readable: readonly ReadData[]): Findi
   });
 }
 
+/** Warns of data whose revision is higher than the restore point's. */
 function warnOfNewer(readable: readonly ReadData[], point: RestorePoint): Findings {
   const listHostsFrom = (minRevision: number) =>
     readable.filter(({ content }) => getRevision(content) >= minRevision).map(({ host }) => host);
@@ -175,6 +182,7 @@ function warnOfNewer(readable: readonly ReadData[], point: RestorePoint): Findin
   });
 }
 
+/** Warns of data whose revision cannot be compared with the cluster's. */
 const warnOfSeparate = ({ host, content }: ReadData): Findings =>
   warn('separate-data', [host], {
     what: t`The data on ${host}, at revision ${getRevision(content)}, may have changes that the cluster will not have.`,

@@ -22,18 +22,22 @@ export const isInHostsFile = ({ files }: HostFacts, name: string): boolean =>
 
 export const getShortHostname = ({ hostname }: HostFacts): string => hostname.toLowerCase().replace(/\..*/, '');
 
-/** The names that a word of a hosts line stands for, in lowercase. cloud-init's FQDN is among those that it put on a loopback address. */
+/**
+ * The names that a name or placeholder in a hosts line stands for, in lowercase. The value of {{fqdn}} is unknown, so
+ * all candidates are returned: the hostname, and every name that /etc/hosts gives a loopback address.
+ */
 export function expandName(word: string, facts: HostFacts): string[] {
   if (word === '{{hostname}}') return [getShortHostname(facts)];
   if (word !== '{{fqdn}}') return [word.toLowerCase()];
-  const local = parseHosts(facts.files[ETC_HOSTS]?.content).filter(({ address }) => isLoopback(address));
-  return [facts.hostname, ...local.flatMap(({ names }) => names)].map((name) => name.toLowerCase());
+  const loopbackEntries = parseHosts(facts.files[ETC_HOSTS]?.content).filter(({ address }) => isLoopback(address));
+  return [facts.hostname, ...loopbackEntries.flatMap(({ names }) => names)].map((name) => name.toLowerCase());
 }
 
 /** The addresses that a name will have on the host after its next boot. */
 export function resolveAfterBoot(facts: HostFacts, name: string): string[] {
   const { cloudInit, resolves, files } = facts;
   const currentAddresses = resolves[name] ?? [];
+  // Without a cloud-init template, the boot does not rewrite /etc/hosts.
   if (cloudInit?.template.content === undefined) return currentAddresses;
   const lookUp = (text?: string) =>
     parseHosts(text)

@@ -32,7 +32,7 @@ export type RunEvent =
       hasQuorum: boolean;
     }
   | FeatureEvent
-  /** Commands as they run and the lines they print, for the log pane; raw. */
+  /** Commands as they run and the lines they print, for the log pane. They may contain control characters. */
   | { type: 'log'; host: string; stream: 'command' | 'stdout' | 'stderr'; line: string }
   /** One handshake or one write/read/delete of the verification. `from` is a member name or `controller`. */
   | {
@@ -46,7 +46,7 @@ export type RunEvent =
   | {
       type: 'note';
       text: string;
-      /** Replaces a long text on the app's result screen, whose log then has the text. */
+      /** A short form for the app's result screen. The full `text` then appears in its log. */
       brief?: string;
       /** Reports a download, and is out of date once the run has a plan or a result. */
       transient?: true;

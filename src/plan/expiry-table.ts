@@ -49,8 +49,10 @@ export interface ExpiryInput {
 export function buildExpiryTable(input: ExpiryInput): ExpiryRow[] {
   const { profile, facts, state } = input;
   const rows = listLeafSpecs(profile).map((leaf): ExpiryRow => {
+    // A certificate without a host is a client's, and is stored on this computer (the controller).
     if (leaf.host === undefined)
       return buildRow(input, 'controller', `client ${leaf.commonName}`, state.clients[leaf.commonName]);
+    // The id is `HOST/SLOT`, where the slot is the certificate's role, such as `server`.
     const slot = leaf.id.slice(leaf.id.lastIndexOf('/') + 1);
     const hostFacts = facts.find(({ host }) => host === leaf.host);
     if (hostFacts === undefined)
@@ -60,6 +62,7 @@ export function buildExpiryTable(input: ExpiryInput): ExpiryRow[] {
       return { host: leaf.host, certificate: slot, state: 'unreadable', names: [] };
     return buildRow(input, leaf.host, slot, file?.content);
   });
+  // Clients and peers either share one CA or have one each.
   const anchors: Anchor[] = profile.ca.peers === 'same' ? ['client'] : ['client', 'peer'];
   return [
     ...rows,

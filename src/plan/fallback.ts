@@ -24,6 +24,12 @@ declare module './types.ts' {
 /** The actions that put the previous settings back before a second start, or the reason not to try that. */
 export type Fallback = ActionOf<'files'>[] | Obstacle;
 
+/**
+ * Why a member cannot fall back. `nothing-written` and `same-settings`: the run changed none of its settings.
+ * `was-down`: it was not serving, and no earlier settings are recorded. `new-version`, `new-identity` and `new-trust`:
+ * the old settings no longer fit its etcd, its data or its CAs and revocations. `unsafe-settings`: they cannot be
+ * restored, or would fail a check.
+ */
 export type Obstacle =
   | 'nothing-written'
   | 'same-settings'
@@ -77,6 +83,7 @@ function chooseFallback(cluster: ClusterView, view: HostView, { start, earlier, 
   if (upgrade && getMinorVersion(upgrade.from) !== getMinorVersion(upgrade.to)) return 'new-version';
   if (isRestore(input) || view.former || earlier.some(({ kind }) => CHANGES_IDENTITY.has(kind))) return 'new-identity';
 
+  // A plan may restart a member in several rounds. Only the changes of this start's round are undone.
   const actionsOfRound = earlier.filter((action) => getRound(action) === getRound(start));
   const changedFiles = listChangedSettings(actionsOfRound);
   // The files of a member that does not serve may be the very ones that it failed with.
@@ -90,10 +97,12 @@ function chooseFallback(cluster: ClusterView, view: HostView, { start, earlier, 
   }
   if (input.state.rotation !== undefined || listWrites(writes).some((file) => endsRevocations(view, file)))
     return 'new-trust';
+  // A file without `before` is new or was not read, so it has no content to put back.
   if (canReverseFiles && changedFiles.some(({ before }) => before === undefined)) return 'unsafe-settings';
   return addsStartProblem(cluster, view, earlier, writes) ? 'unsafe-settings' : writes;
 }
 
+/** The action that writes back the previous text of the settings files, and does nothing else. */
 function reverseSettings(action: Action): ActionOf<'files'>[] {
   if (action.kind !== 'files') return [];
   const files = listChangedSettings([action]).map(({ before = '', content, ...file }) => ({

@@ -28,10 +28,11 @@ export interface HostFiles {
   folders?: FolderSpec[];
   /** Certificates to issue; all of a host's together if their folder is switched as a whole. */
   leaves?: LeafSpec[];
-  /** How they differ from the present ones. */
+  /** How those certificates differ from the present ones. */
   changes?: string[];
   /** The service is not enabled at boot yet. */
   enable?: boolean;
+  /** Reasons to restart a running member; empty if it needs no restart. */
   restart?: string[];
   /** The member has to be stopped while the files are written. */
   whileStopped?: boolean;
@@ -55,6 +56,7 @@ export function planHostFiles(cluster: ClusterView, view: HostView): HostFiles {
   const folders = isCertificatesOnly ? [] : planFolders(view);
   const enable = !isCertificatesOnly && needsEnabling(view);
   const files = [...certificates.files, ...textFiles];
+  // The host is new to this cluster, or its adopted member (`former`) still has its original setup.
   const lacksOwnSetup = !view.isOurs || view.former !== undefined;
   const isFirstSetup = lacksOwnSetup && files.length > 0 && files.every(({ path }) => facts.files[path] === undefined);
   const reasons = [
@@ -129,6 +131,7 @@ function compareText({ facts, layout }: HostView, { path, text, owned }: Rendere
     return [changesDisksOnly(change) ? { ...change, reason: t`does not wait for the data disk yet` } : change];
   }
   // An interrupted run may have left another manifest waiting: it must not replace the right one.
+  // A static pod's next manifest is first written to `waitingFile`, and moved into place at the start.
   const waiting = path === layout.confFile && layout.waitingFile !== undefined && facts.files[layout.waitingFile];
   if (waiting && waiting.content !== text)
     return [
@@ -143,8 +146,9 @@ function compareMode(fact: FileFact, path: string, content: Content, owned: Owne
 }
 
 /**
- * If one changed file is in a folder that is switched by a rename, all its certificates, keys and trust files are written. Else
- * each pair is replaced separately, the key first: after a power cut between the two the key's checksum reveals it.
+ * Plans the certificates, keys and trust files. A versioned folder is switched as a whole by one rename, so all its
+ * files are written if one certificate is due. Otherwise each pair is replaced separately, the key first: after a power
+ * cut between the two, the key's checksum reveals the mismatch.
  */
 function planCertificates(cluster: ClusterView, view: HostView) {
   const { layout, facts } = view;
@@ -160,6 +164,7 @@ function planCertificates(cluster: ClusterView, view: HostView) {
   }));
   const trustChanged = trustFiles.some(({ problem }) => problem !== undefined);
   const anyStale = trustChanged || leaves.some(isDue);
+  // A stale file has to be written again. Any other file gets at most its mode and owner corrected.
   const isStale = (isItselfStale: boolean) => (replacesAll ? anyStale : isItselfStale);
   const planFile = (
     path: string,
@@ -176,6 +181,7 @@ function planCertificates(cluster: ClusterView, view: HostView) {
       return fact === undefined
         ? []
         : compareMode(keepsOldMode ? { ...fact, mode: owned.mode } : fact, path, content, owned);
+    // The old content is for the diff, so it is never included for a private key.
     const before = content.kind === 'key' || content.kind === 'pending-key' ? undefined : fact?.content;
     return [{ path, content, ...owned, change: fact === undefined ? 'create' : 'replace', before, reason }];
   };

@@ -20,33 +20,34 @@ export interface PreflightFinding {
   isLoss?: true;
   /** Part of the profile is not in effect, even after this run. */
   isUnmet?: true;
-  /** What the app offers in place of the remedy. Not part of the JSON. */
+  /** The action that the interactive app offers in place of the remedy. Not part of the JSON. */
   recovery?: Recovery;
 }
 
-type Text = Pick<PreflightFinding, 'what' | 'why' | 'recovery' | 'isLoss' | 'isUnmet'> & { remedy?: string[] };
+type FindingText = Pick<PreflightFinding, 'what' | 'why' | 'recovery' | 'isLoss' | 'isUnmet'> & { remedy?: string[] };
 
-const build =
+const createFindingBuilder =
   (severity: PreflightFinding['severity']) =>
   (
     id: string,
     hosts: readonly (string | { name: string })[],
-    { what, why, remedy = [], recovery, isLoss, isUnmet }: Text,
+    { what, why, remedy = [], recovery, isLoss, isUnmet }: FindingText,
   ): PreflightFinding => ({
     id,
     severity,
     hosts: hosts.map((host) => (typeof host === 'string' ? host : host.name)),
     what,
     why,
+    // Commands get the name by which the user starts this program.
     remedy: remedy.map((line) => nameProgram(line)),
     ...(isLoss && { isLoss }),
     ...(isUnmet && { isUnmet }),
     ...(recovery && { recovery }),
   });
 
-export const stop = build('stop');
-export const warn = build('warn');
-export const note = build('note');
+export const stop = createFindingBuilder('stop');
+export const warn = createFindingBuilder('warn');
+export const note = createFindingBuilder('note');
 
 /** One finding, several or none. */
 export type Findings = PreflightFinding | false | undefined | Findings[];

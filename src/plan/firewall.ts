@@ -18,12 +18,15 @@ interface Rule {
 /** This computer, and the hosts of the profile's clients. */
 function listClients({ consumers }: Profile, host: ProfileHost, { sshClient, isThisComputer }: HostFacts): string[] {
   const hosts = consumers.flatMap((each) => (typeof each === 'string' ? [] : each.hosts));
-  // Behind a jump host, the connection comes from there.
+  // `sshClient` is this computer's address as the host sees it. Behind a jump host, it is the jump host's instead.
   const thisComputer = sshClient === undefined || isThisComputer || host.ssh.jump !== undefined ? [] : [sshClient];
   return [...thisComputer, ...hosts.map(({ address }) => address)];
 }
 
-/** Keeps the sources of one address family. Names become shell expressions: ufw takes none, and rules are loaded before DNS works. */
+/**
+ * Keeps the sources of one address family (4 or 6). A DNS name becomes a shell expression that resolves it, because ufw
+ * accepts no names, and saved rules are loaded before DNS works.
+ */
 function resolveSources(rules: readonly Rule[], family: number): Rule[] {
   const resolve = (source: string) => {
     const sourceFamily = isIP(source.replace(/\/\d+$/, ''));
@@ -96,6 +99,7 @@ function findZone(
   hostAddress: string,
 ): string | undefined {
   const device = addresses.find(({ address }) => address === hostAddress)?.interface;
+  // A zone's `binding` is a source address, a network or an interface.
   const bySource = firewallZones.find(({ binding }) => binding === source || isInNetwork(source, binding));
   // A source that is a whole network belongs to containers. They come through a bridge of their own, not through the
   // host's interface.
@@ -117,6 +121,7 @@ function listFirewalldCommands(rules: readonly Rule[], facts: HostFacts, hostAdd
 }
 
 function listCommands({ address }: HostLogin, facts: HostFacts, wanted: readonly Rule[]): string[] {
+  // A host that is given by name is assumed to use IPv4.
   const family = isIP(address) || 4;
   const rules = resolveSources(wanted, family);
   switch (facts.firewall) {
@@ -157,7 +162,10 @@ function listTrustCommands(facts: HostFacts, networks: readonly string[]): strin
   return [`firewall-cmd ${options}`, `firewall-cmd --permanent ${options}`];
 }
 
-/** @param trusted networks of containers @returns undefined if the host has no known firewall */
+/**
+ * @param trusted networks of containers, from which all traffic is allowed
+ * @returns undefined if the host has no known firewall
+ */
 export function adviseOnRules(
   host: HostLogin,
   facts: HostFacts,

@@ -20,8 +20,8 @@ export function getServiceName(process: EtcdProcess): string | undefined {
 }
 
 /**
- * Recognizes the member that Debian's package starts on installation: alone, plain http on loopback, verified to be empty. No
- * other etcd is stopped merely by accepting the plan.
+ * Recognizes the member that Debian's package starts on installation: alone, plain http on loopback, verified to be
+ * empty. Stopping any other foreign etcd needs --take-over.
  */
 export function isPackageDefault(process: EtcdProcess): boolean {
   const { environment, argv, dataDir, keyCount } = process;
@@ -47,12 +47,14 @@ export function isPackageDefault(process: EtcdProcess): boolean {
 export function canStop(view: HostView, process: EtcdProcess): boolean {
   if (getServiceName(process) !== undefined) return isPackageDefault(process) || view.takeOver;
   // A process without a service can be stopped only if it is the pod of this cluster's former member.
+  // `returns`: the host had a member of this cluster, and gets new data in this run. `hasAgent`: the kubelet runs it.
   return view.returns && view.runtime.hasAgent && process.dataDir === view.layout.dataDir;
 }
 
 /**
- * A removed member ends by itself, and its service manager starts it again and again. If its data were moved aside meanwhile, it would
- * write new data under its old identity.
+ * Whether the host's earlier member of this cluster must be stopped first. A removed member exits by itself, and its
+ * service manager starts it again and again. If its data were moved aside meanwhile, it would write new data under its
+ * old identity.
  */
 export const mustStopFormerMember = (view: HostView): boolean =>
   view.returns && (view.formerService !== undefined || view.runtime.isStarted(view));
@@ -66,7 +68,10 @@ export function getAsidePath({ layout }: Pick<HostView, 'layout'>, folder: strin
   return posix.join(layout.backupRoot ?? posix.dirname(folder), stamp, folder.slice(1).replaceAll('/', '-'));
 }
 
-/** Our data folders that are not empty, while the host has nothing else of this cluster. */
+/**
+ * The profile's data folders that already have files, although the host has no member of this cluster that keeps its
+ * data.
+ */
 function listLeftoverFolders({ isOurs, newcomer, process, layout, facts }: HostView): string[] {
   const isMember = isOurs && !newcomer;
   if (isMember || process !== undefined) return [];

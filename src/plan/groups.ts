@@ -16,6 +16,7 @@ export function groupSimilarActions(actions: readonly Action[]): Action[][] {
   for (const action of actions) {
     // In later rounds each member completes all its steps before the next one begins. Timers are set up on all hosts at once.
     const isOfLaterRound = (action.round ?? 1) > 1 && action.round !== LAST_ROUND;
+    // So such a step is not grouped with those of other hosts, unless it only installs a timer's tools.
     const standsAlone = isOfLaterRound && action.kind !== 'install-tools';
     const key = standsAlone ? action.id : `${action.kind} ${action.title}`;
     const group = groups.get(key) ?? [];
@@ -75,13 +76,15 @@ function groupSimilarFindings(findings: readonly PreflightFinding[]): PreflightF
   return [...groups.values()].flatMap(([first, ...others]) => {
     if (first === undefined) return [];
     const hosts = unique([first, ...others].flatMap((each) => each.hosts));
-    return hosts.length === first.hosts.length ? first : { ...first, what: nameHosts(first, hosts), hosts };
+    const hasSameHosts = hosts.length === first.hosts.length;
+    return hasSameHosts ? first : { ...first, what: nameHosts(first, hosts), hosts };
   });
 }
 
 /** "pi1 has a slow disk." becomes "The host has a slow disk (pi1, pi2)." */
 function nameHosts({ what, hosts: originalHosts }: PreflightFinding, hosts: readonly string[]): string {
   const withoutHostName = what.replace(WORD, (word, at: number) => {
+    // The name stays if it is part of a path or a login, that is, next to "/" or "@".
     const isInPath = /[/@]/.test(what.charAt(at - 1) + what.charAt(at + word.length));
     if (originalHosts.length > 1 || word !== originalHosts[0] || isInPath) return word;
     return at === 0 ? t`The host` : t`the host`;

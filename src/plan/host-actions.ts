@@ -1,5 +1,5 @@
 /**
- * Plans the actions of one host, in their order: install etcd, clear the way, write the member's files, start it, and
+ * Plans the actions of one host, in their order: install etcd, stop any other etcd, write the member's files, start it, and
  * set up its timers. Pure.
  */
 import { posix } from 'node:path';
@@ -27,16 +27,17 @@ import { type ClusterView, type HostView, isRunning } from './view.ts';
 
 export function planHostActions(cluster: ClusterView, view: HostView, prepare: OperationPlan['prepareHost']): Action[] {
   const files = planHostFiles(cluster, view);
+  // A renewal changes only certificates. So does any run on a kubeadm control plane, apart from timers.
   if (isRenewal(cluster.input) || view.isControlPlane)
     return [
       ...buildFilesAction(view, files),
       ...(isRunning(view) ? planStart(cluster, view, files) : []),
       ...(isRenewal(cluster.input) ? [] : planJobs(cluster, view)),
     ];
-  const ofOperation = prepare?.(cluster, view) ?? { actions: [], restart: [] };
+  const operationSteps = prepare?.(cluster, view) ?? { actions: [], restart: [] };
   const owners = planOwners(view);
   const preparation = [
-    ...ofOperation.actions,
+    ...operationSteps.actions,
     ...planInstallation(view),
     ...planArchiveTransfer(view),
     ...planPackageGuard(view),
@@ -58,7 +59,7 @@ export function planHostActions(cluster: ClusterView, view: HostView, prepare: O
       : [];
   const filesWithRestart = {
     ...files,
-    restart: [...upgradeReasons, ...ofOperation.restart, ...owners.restart, ...(files.restart ?? [])],
+    restart: [...upgradeReasons, ...operationSteps.restart, ...owners.restart, ...(files.restart ?? [])],
   };
   return [
     ...preparation,
@@ -73,7 +74,8 @@ export function planInstallation(view: HostView): Action[] {
   const packageInfo = getEtcdPackages(manager, optional);
   if (!(view.needsPackage || view.upgradesPackage) || packageInfo === undefined) return [];
   const { packages, lists, refresh, install, upgrade, reinstall } = packageInfo;
-  if (view.needsPackage && view.facts.package.installed !== undefined)
+  const isPackageBroken = view.needsPackage && view.facts.package.installed !== undefined;
+  if (isPackageBroken)
     return planAction('install-package', view.name, {
       title: t`reinstall ${formatList(packages)}`,
       why: t`The package is installed, but its binary is missing or does not run.`,
@@ -82,8 +84,10 @@ export function planInstallation(view: HostView): Action[] {
       reinstalls: true,
       ...getManagerField(manager),
     });
+  // `hold` keeps the package from starting its own etcd service during the installation.
   const hold = getInit(view.facts.init).packageHold;
   let title = t`install ${formatList(packages)} ${view.version}`;
+  // The version is unknown while the package manager has no package lists.
   if (view.version === undefined) title = t`fetch ${manager}’s ${lists} and install ${formatList(packages)}`;
   else if (view.upgradesPackage) title = t`upgrade ${formatList(packages)} to ${view.version}`;
   return planAction('install-package', view.name, {
@@ -156,6 +160,7 @@ function planLogParent({ name, hasStarted, layout, runtime, facts }: HostView): 
   if (hasStarted || walDir === undefined || runtime.runsImage || !listDataFolders(layout).includes(walDir)) return [];
   const folder = posix.dirname(walDir);
   const { owner, group, mode = 0 } = facts.files[folder] ?? {};
+  // The masks are the write bits of the owner, the group and others.
   const isWritable =
     (owner === 'etcd' && (mode & 0o200) !== 0) || (group === 'etcd' && (mode & 0o020) !== 0) || (mode & 0o002) !== 0;
   if (isWritable) return [];
@@ -182,14 +187,14 @@ export function buildFilesAction(
 ): Action[] {
   if (reasons.length === 0) return [];
   const writtenFiles = files.filter(({ change }) => change !== 'mode');
-  const isPlain = ({ content: { kind } }: FileChange) => kind === 'text' || kind === 'revocations';
-  const writesCertificates = !writtenFiles.every(isPlain);
+  const isSettingsFile = ({ content: { kind } }: FileChange) => kind === 'text' || kind === 'revocations';
+  const writesCertificates = !writtenFiles.every(isSettingsFile);
   const versionedFolder = writesCertificates ? layout.versionedFolder : undefined;
   const relabel =
     facts.selinux === undefined
       ? []
       : listOutermostPaths([...folders, ...writtenFiles, ...(versionedFolder ? [versionedFolder] : [])]);
-  const textPaths = writtenFiles.filter(isPlain).map(({ path }) => path);
+  const textPaths = writtenFiles.filter(isSettingsFile).map(({ path }) => path);
   const changeSummary = changes.length > 0 ? ` (${changes.join('; ')})` : '';
   const writtenParts = [
     ...(writesCertificates ? [t`certificates and keys in ${layout.certificateRoot}` + changeSummary] : []),
@@ -248,7 +253,10 @@ function planMeasurement({ state, input }: ClusterView, { name, layout }: HostVi
   });
 }
 
-/** `start`: without a running quorum all members start together. `restart`: one member at a time, beside a running quorum. */
+/**
+ * Plans a member's start, if it is down or has a reason to restart. The action `start` is for a cluster without a
+ * quorum, whose members start together. `restart` takes one member at a time, even one that is down.
+ */
 export function planStart(
   { state, hosts }: ClusterView,
   view: HostView,
@@ -259,14 +267,14 @@ export function planStart(
   if (running && restart.length === 0) return [];
   const commands = view.runtime.listStartCommands(layout, running);
   const change = findVersionChange(view);
-  const upgrade = change && { version: change.to };
+  const versionField = change && { version: change.to };
   if (state === 'running' || running)
     return planAction('restart', name, {
       title: running ? t`restart the member` : t`start the member`,
       why: running ? `${restart.join('; ')}.` : t`It is not running.`,
       commands,
       wasRunning: running,
-      ...upgrade,
+      ...versionField,
     });
   return planAction('start', name, {
     title: hosts.some((other) => other !== view && !isRunning(other))
@@ -274,6 +282,6 @@ export function planStart(
       : t`start the member`,
     why: t`It is not running.`,
     commands,
-    ...upgrade,
+    ...versionField,
   });
 }

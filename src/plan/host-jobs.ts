@@ -17,7 +17,10 @@ declare module './input.ts' {
   }
 }
 
-/** The last round of a plan, for jobs that need every member running. */
+/**
+ * A plan's actions run in numbered rounds, one after another. This is the last, for jobs that need every member
+ * running.
+ */
 export const LAST_ROUND = 4;
 
 export type Tool = 'curl' | 'openssl' | 'restic' | 'ssh' | 'cron';
@@ -27,7 +30,7 @@ export interface JobHost {
   facts: Pick<HostFacts, 'files' | 'init'>;
 }
 
-/** The pure part of a job. */
+/** The planning side of a job, which has no side effects. */
 export interface JobPlan {
   timer: HostTimer;
   /** The sections of the profile that have its settings. */
@@ -37,10 +40,11 @@ export interface JobPlan {
   isEnabled(profile: Profile): boolean;
   /** Files that its plan compares while it is enabled. Of secrets only checksums are read. */
   listFiles(profile: Profile): { files: string[]; secrets: string[] };
-  /** Programs that it needs on a host. @param action narrows them to what this setup installs */
+  /** Programs that it needs on a host. @param action narrows them to those that this action needs */
   listTools(profile: Profile, action?: Action): Tool[];
   /** Why the job needs those programs, as the plan shows it. */
   toolsReason?: string;
+  /** The job's preflight check. */
   check: Check;
   /** Sets it up on a host, or removes it if the profile no longer asks for it. */
   plan(cluster: ClusterView, view: HostView): Action[];

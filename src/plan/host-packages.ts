@@ -36,7 +36,7 @@ export function planJobs(cluster: ClusterView, view: HostView): Action[] {
   const { profile, jobs = [] } = cluster.input;
   const { name, facts } = view;
   const { manager } = facts.package;
-  // Alpine's BusyBox includes cron.
+  // Without systemd, jobs need cron. Only apt hosts may lack it: Alpine's BusyBox includes it.
   const cron: Tool[] = getInit(facts.init).needsCron && manager === 'apt' ? ['cron'] : [];
   const isMissing = (tool: Tool) => TOOLS[tool].paths.every((path) => !facts.files[path]);
   const jobActions = jobs

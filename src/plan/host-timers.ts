@@ -14,14 +14,16 @@ export const renderStarter = (timer: HostTimer, starter: Starter & { init: InitS
 
 export function isTimerOff({ init, services }: Pick<HostFacts, 'init' | 'services'>, timer: HostTimer): boolean {
   const service = findInit(init)?.getTimerService(timer);
-  const found = services[service ?? ''];
-  return found !== undefined && (!found.enabled || ['inactive', 'failed'].includes(found.active));
+  const status = services[service ?? ''];
+  return status !== undefined && (!status.enabled || ['inactive', 'failed'].includes(status.active));
 }
+
+const isExecutable = (mode: number): boolean => (mode & 0o100) !== 0;
 
 /** The timer's files that have to be written: those with other content, and scripts that are not executable. */
 export const listStaleFiles = ({ files }: Pick<HostFacts, 'files'>, wanted: HostTimerFiles): HostTimerFiles['files'] =>
   wanted.files.filter(
-    ({ path, text, mode }) => files[path]?.content !== text || (mode & 0o100) > (files[path].mode & 0o100),
+    ({ path, text, mode }) => files[path]?.content !== text || (isExecutable(mode) && !isExecutable(files[path].mode)),
   );
 
 interface Removal {
@@ -44,6 +46,7 @@ export function planTimerRemoval(timer: HostTimer, { name, facts }: JobHost, rem
     commands: [
       ...init.disableTimer(timer),
       ...cleanup,
+      // `starters` are the files by which an init system starts the timer, and `memory` is its state under /run.
       `rm -rf ${[timer.folder, ...Object.values(timer.starters), ...(timer.memory ? [timer.memory] : [])].join(' ')}`,
       ...init.reload,
     ],

@@ -29,16 +29,19 @@ export interface PlanInput extends JobInput {
   unreachable: UnreachableHost[];
   /** One warning for each host that a repair leaves out. Such a host is neither in `facts` nor in `unreachable`. */
   skipped?: PreflightFinding[];
+  /** What this computer has stored about the cluster. */
   state: ControllerState;
   /** Where this computer has put the files of clients. */
   clientPlaces?: readonly ClientPlace[];
   /** What is known of an external CA. Absent until something has to be signed, and for a self-signed CA. */
   authority?: AuthorityFacts;
-  /** Hosts for which this run has no login to the CA. */
+  /** Hosts for which this run has no login to Vault. */
   withoutLogin?: readonly string[] | undefined;
   /** Release archives; absent until a host needs one. */
   archives?: ArchivesFacts;
+  /** How this operation may differ from a replay, the run that makes the hosts match the profile. */
   allowed: Allowed;
+  /** How each kind of unfinished operation is described and finished. */
   journalKinds?: JournalKinds;
   /** A host that the profile no longer has, if it could be inspected. */
   retired?: { host: ProfileHost; facts: HostFacts };
@@ -48,6 +51,7 @@ export interface PlanInput extends JobInput {
   observed?: ObservedCluster;
   /** The client ports of running members, where they are not the profile's. */
   formerPorts?: Record<string, number>;
+  /** The results of testing TCP connections to the members' ports. */
   dials: DialFact[];
   /** Epoch milliseconds. */
   now: number;
@@ -82,9 +86,13 @@ export interface UnreachableHost {
   isWithheld?: true;
 }
 
-/** limited: not tested, because that might use it up. unknown: the test had no result. */
+/**
+ * The result of testing a login to Vault. `limited`: not tested, because the credential has a limited number of uses.
+ * `unknown`: the test had no result.
+ */
 export type LoginState = 'works' | 'refused' | 'limited' | 'unknown';
 
+/** What was found out about an external CA. A "leaf id" names a certificate, such as `pi1/server`. */
 export interface AuthorityFacts {
   /** For messages: "Homelab Root CA", "Vault at https://vault.home:8200, mount pki". */
   name: string;

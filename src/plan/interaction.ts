@@ -23,11 +23,14 @@ export interface CredentialsTarget {
 export interface Interaction extends ConnectQuestions {
   /** Confirms sending credentials to an address that only the profile names. Asked once for each profile and address. */
   sendCredentials(target: CredentialsTarget): Promise<boolean>;
-  /** Asks the user to type the cluster's name before its data is removed. @param text what is to happen. False: the user goes back */
+  /**
+   * Asks the user to type the cluster's name before its data is removed. `text` says what is about to happen. Resolves
+   * to false if the user backs out.
+   */
   typeName(cluster: string, text: string): Promise<boolean>;
-  /** A person reads the plans. Absent where flags agree to them. */
+  /** Set if the user reviews each plan. Absent if command-line flags accept them. */
   readsPlans?: true;
-  /** Accepts the plan, which the event `plan` has shown. */
+  /** Asks whether to apply the plan, which the event `plan` has already shown. */
   acceptPlan(plan: Plan, changed: PlanChange): Promise<boolean>;
 }
 

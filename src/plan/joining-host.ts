@@ -12,10 +12,14 @@ export const isNewcomer = ({ allowed, observed }: Pick<PlanInput, 'allowed' | 'o
 
 /**
  * During a restore: true until the host has the snapshot's data. Each restore has a new token, which is written after the data.
- * @param text the member's configuration
+ * @param configuration the text of the member's configuration file
+ * @param hasWal its data directory has a write-ahead log
  */
-export const isReplaced = ({ allowed: { newToken } }: PlanInput, text: string | undefined, hasLog: boolean): boolean =>
-  newToken !== undefined && !(hasLog && text?.includes(newToken));
+export const isReplaced = (
+  { allowed: { newToken } }: PlanInput,
+  configuration: string | undefined,
+  hasWal: boolean,
+): boolean => newToken !== undefined && !(hasWal && configuration?.includes(newToken));
 
 /**
  * In a restore that still has hosts to restore, drops what is known of the running cluster, since that cluster is about
@@ -24,6 +28,7 @@ export const isReplaced = ({ allowed: { newToken } }: PlanInput, text: string | 
 export function withoutFormerCluster(input: PlanInput, hosts: readonly { newcomer: boolean }[]): PlanInput {
   if (!isRestore(input) || !hosts.some(({ newcomer }) => newcomer)) return input;
   const { observed, state, ...rest } = input;
-  const { bootstrappedAt: _, ...known } = state;
-  return { ...rest, state: known };
+  // Without `observed` and `bootstrappedAt`, the plan treats the cluster as one that has never run.
+  const { bootstrappedAt: _, ...remainingState } = state;
+  return { ...rest, state: remainingState };
 }

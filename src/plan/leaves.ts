@@ -12,8 +12,8 @@ import { isDnsName } from '../profile/names.ts';
 import type { KeyAlgorithm, Profile } from '../profile/schema.ts';
 
 /**
- * Share of a certificate's life from which on a replay renews it. `certs renew` does so as soon as it is due, so that a replay for
- * another reason does not change every host.
+ * Fraction of a certificate's life after which an ordinary run renews it. That is later than with `certs renew`, so
+ * that a run for another reason does not change every host.
  */
 const REISSUE_AT_LIFE_SHARE = 0.9;
 
@@ -43,10 +43,10 @@ export function listLeafSpecs(
   const memberLeaves = profile.hosts.flatMap(({ name, address, dnsNames }): LeafSpec[] => {
     // A Vault role allows only DNS names as common names, and a member's name is often not one.
     const commonName = profile.ca.source === 'vault' ? (dnsNames[0] ?? name) : name;
-    const ofHost = { ...common, host: name, commonName };
+    const hostFields = { ...common, host: name, commonName };
     return [
       {
-        ...ofHost,
+        ...hostFields,
         id: `${name}/server`,
         role: 'server',
         anchor: 'client',
@@ -54,7 +54,7 @@ export function listLeafSpecs(
         ipAddresses: unique([address, ...extraAddresses, '127.0.0.1', '::1'].map(normalizeIp)),
       },
       {
-        ...ofHost,
+        ...hostFields,
         id: `${name}/peer`,
         role: 'peer',
         anchor: profile.ca.peers === 'same' ? 'client' : 'peer',
@@ -62,7 +62,7 @@ export function listLeafSpecs(
         ipAddresses: [normalizeIp(address)],
       },
       {
-        ...ofHost,
+        ...hostFields,
         id: `${name}/client`,
         role: 'client',
         anchor: 'client',
@@ -117,8 +117,8 @@ function toKubeadmLeaves(members: readonly LeafSpec[]): LeafSpec[] {
 /**
  * @param issuer the CA that should have signed it; absent if it does not exist yet
  * @param intermediates the certificates after it in its file
- * @param accepted true: accept additions of an external CA, which would be there again the next time. `usages`: accept additional
- *   usages only; a Vault role adds no names, so additional ones are from an earlier profile
+ * @param toleratedAdditions what the certificate may have beyond its spec. true: any names and usages, because an
+ *   external CA would add them again. `usages`: only usages, because a Vault role adds no names. false: nothing
  * @param now epoch milliseconds
  * @returns why the certificate has to be issued again; empty if it is right
  */
@@ -128,18 +128,18 @@ export function findLeafProblems(
   now: number,
   issuer?: CertificateInfo,
   intermediates: readonly CertificateInfo[] = [],
-  accepted: boolean | 'usages' = false,
+  toleratedAdditions: boolean | 'usages' = false,
 ): string[] {
   const neededUsages = spec.role === 'client' ? ['clientAuth'] : ['serverAuth', 'clientAuth'];
   const actualUsages = info.extendedKeyUsage ?? [];
   const names = compareNames(spec.dnsNames, info.dnsNames, (name) => name.toLowerCase());
   const addresses = compareNames(spec.ipAddresses, info.ipAddresses, normalizeIp);
   const commonName = spec.anonymous ? undefined : spec.commonName;
-  const extraNames = accepted === true ? [] : [...addresses.extra, ...names.extra];
+  const extraNames = toleratedAdditions === true ? [] : [...addresses.extra, ...names.extra];
   // etcd identifies clients by their common name, and ignores that of servers and peers.
-  const hasRightName = info.commonName === commonName || (accepted !== false && spec.role !== 'client');
+  const hasRightName = info.commonName === commonName || (toleratedAdditions !== false && spec.role !== 'client');
   const missingUsages = neededUsages.filter((usage) => !actualUsages.includes(usage));
-  const extraUsages = accepted === false ? actualUsages.filter((usage) => !neededUsages.includes(usage)) : [];
+  const extraUsages = toleratedAdditions === false ? actualUsages.filter((usage) => !neededUsages.includes(usage)) : [];
   const hasRightKey = info.publicKeyAlgorithm === spec.keyAlgorithm;
   const hasRightIssuer = issuer === undefined || chainsTo(info, issuer, intermediates);
   return [
@@ -210,6 +210,10 @@ function findValidityProblem(info: CertificateInfo, now: number): string[] {
   return getLifeShare(info, now) >= REISSUE_AT_LIFE_SHARE ? [t`it expires in ${formatDays(days)}`] : [];
 }
 
+/**
+ * Lists the wanted names that are missing, and the found names that are not wanted. `canonical` normalizes their
+ * spelling.
+ */
 export function compareNames(wanted: readonly string[], found: readonly string[], canonical: (text: string) => string) {
   const [wantedNames, foundNames] = [wanted.map(canonical), found.map(canonical)];
   return {

@@ -1,6 +1,7 @@
 /**
- * Separates what a plan takes away, such as data, access or uptime, from its other findings. The plan screen and every
- * plan in plain text pass `splitPlan`, so each finding with `isLoss` stands beside the confirmation, and nowhere else.
+ * Separates a plan's "losses" from its other findings. A loss is something that the plan takes away, such as data,
+ * access or uptime. The plan screen and every plan in plain text pass `splitPlan`, so each loss is shown beside the
+ * confirmation, and nowhere else.
  */
 import { t } from '../base/language.ts';
 import { formatChange } from './applied/changes.ts';
@@ -12,8 +13,8 @@ import type { Plan, SettingChange } from './types.ts';
 /** Stands for every loss that has no rank of its own. */
 const OTHERS = '*';
 
-/** Finding ids, the gravest first. */
-const GRAVITY = [
+/** Finding ids, the most severe first. The nested lists only keep related ids on one line. */
+const IDS_BY_SEVERITY = [
   // The losses can be avoided.
   'start-instead',
   // Data is lost.
@@ -33,12 +34,13 @@ const GRAVITY = [
   ...['member-change', 'replaces-healthy', 'upgrade', 'history-deleted', 'auto-compaction', 'host-skipped'],
 ];
 
-const getRank = ({ id }: PreflightFinding): number => GRAVITY.indexOf(GRAVITY.includes(id) ? id : OTHERS);
+const getRank = ({ id }: PreflightFinding): number =>
+  IDS_BY_SEVERITY.indexOf(IDS_BY_SEVERITY.includes(id) ? id : OTHERS);
 
 export interface PlanParts {
   /** The gravest first. */
   losses: PreflightFinding[];
-  /** Changed settings that are no loss, and that no step states. */
+  /** Changed settings that are no loss, and are not already evident from the plan's steps. */
   changes: SettingChange[];
   /** Findings that are no loss. */
   findings: PreflightFinding[];
@@ -62,7 +64,10 @@ export function splitPlan(plan: Plan, withAccepted = false): PlanParts {
   };
 }
 
-/** The old values of a section that is removed as a whole, such as the alerts, add nothing to its loss. */
+/**
+ * Turns a changed setting into a warning. If a whole section is removed, such as the alerts, its old values are left
+ * out.
+ */
 function describeSettingLoss(change: SettingChange): PreflightFinding {
   const isSectionRemoved = change.path.length === 1 && change.to === null;
   const what = isSectionRemoved ? t`This plan ${change.loss}.` : formatChange(change);

@@ -19,8 +19,9 @@ export function renderMemberFiles(cluster: ClusterView, view: HostView): MemberF
   const { host, layout, runtime, goArch, version = '0.0.0' } = view;
   const { profile } = cluster.input;
   const allowedNames = getAllowedNames(cluster, view);
+  // The ports that check a list of revoked certificates.
   const { ports: revocations } = getRevocations(cluster);
-  const built = buildMemberSettings(profile, host, {
+  const allSettings = buildMemberSettings(profile, host, {
     version,
     token: cluster.token,
     layout,
@@ -30,7 +31,7 @@ export function renderMemberFiles(cluster: ClusterView, view: HostView): MemberF
     peerScheme: view.peerScheme,
     peers: listPeers(cluster, view),
   });
-  const settings = built.filter((setting) => !isCompactionLeftOut(cluster, view, setting));
+  const settings = allSettings.filter((setting) => !isCompactionLeftOut(cluster, view, setting));
   const environment = buildEnvironment(goArch, version);
   const hasRevocations = revocations.length > 0;
   const files = runtime.renderFiles({ cluster: profile.name, version, settings, environment, hasRevocations }, view);
@@ -46,6 +47,7 @@ function listPeers({ input }: ClusterView, { name, hasStarted }: HostView): Memb
   const laterJoiners = hasStarted || !joining.includes(name) ? [] : joining.slice(joining.indexOf(name) + 1);
   if (laterJoiners.length === 0 && !isMidMove) return undefined;
   const members = listMembers(input.profile).filter((member) => !laterJoiners.includes(member.name));
+  // During an unfinished move to new addresses, the peer URLs are those that the cluster lists now.
   return isMidMove ? withListedPeerUrls(members, input.observed?.members) : members;
 }
 

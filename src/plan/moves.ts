@@ -20,6 +20,7 @@ export const listUrlHosts = (urls: readonly string[] = []): string[] =>
 export const isBorrowed = ({ facts }: HostView, address: string): boolean =>
   facts.files[OLD_ADDRESSES_FILE]?.content?.includes(`address del ${address}/`) === true;
 
+/** Whether the address is on one of the host's interfaces, and not only borrowed. */
 export const hasAddress = (view: HostView, address: string): boolean =>
   !isBorrowed(view, address) && view.facts.addresses.some((each) => normalizeIp(each.address) === address);
 
@@ -54,6 +55,7 @@ export function isMoving(cluster: ClusterView, view: HostView): boolean {
 export function listKeptAddresses(cluster: ClusterView, view: HostView): string[] {
   const { input, hosts } = cluster;
   // A member that joins during a move dials peers on both networks.
+  // `sources` are the addresses from which the host would connect to each of them.
   if (input.allowed.isMidMove) return unique(Object.values(view.facts.sources ?? {}).map(normalizeIp));
   if (!isMove(input) || !hosts.some((each) => isMoving(cluster, each))) return [];
   const addressesInCertificate =

@@ -1,6 +1,6 @@
 /**
- * The hooks by which an operation, such as an upgrade or a restore, extends or replaces the plan of a replay. All of
- * them are pure.
+ * The hooks by which an operation, such as an upgrade or a restore, extends or replaces the plan of a replay (the run
+ * that makes the hosts match the profile). All of them are pure.
  */
 import type { DataReading, RestoredData } from './data-losses.ts';
 import type { PreflightFinding } from './finding.ts';
@@ -11,9 +11,9 @@ import type { ClusterView, HostView } from './view.ts';
 type Planned = Pick<Plan, 'actions'> & Partial<Plan>;
 
 export interface OperationPlan {
-  /** The data that replaces the cluster's. */
+  /** Set by a restore: the snapshot's data, which replaces the cluster's. */
   restored?: RestoredData | undefined;
-  /** Data that the operation gives up without an action, on hosts that take no part. */
+  /** The data on hosts that the operation leaves out. No action touches it, but the cluster no longer has it. */
   leftOut?: readonly DataReading[];
   /** The operation's own preflight check. */
   check?: Check;
@@ -23,10 +23,7 @@ export interface OperationPlan {
   prepareHost?(cluster: ClusterView, view: HostView): { actions: Action[]; restart: string[] };
   /** Reorders, adds or drops the actions of one host. */
   arrangeHost?(cluster: ClusterView, view: HostView, actions: Action[]): Action[];
-  /**
-   * Reorders, adds or drops any actions. The resulting actions are used only once no certificate waits for an external
-   * CA.
-   */
+  /** Reorders, adds or drops any actions. Its result is ignored while a certificate still waits for an external CA. */
   arrange?(cluster: ClusterView, actions: Action[]): Planned;
   /** Plans the whole run, in place of a replay's preflight checks and actions. */
   replace?(cluster: ClusterView): Planned & Pick<Plan, 'findings'>;

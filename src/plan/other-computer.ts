@@ -6,6 +6,7 @@ import type { ControllerState } from './controller-state.ts';
 /** A run records the token and the CA's fingerprint in the profile, and an uninstall removes the token. */
 const wasSetUp = ({ etcd, ca }: Profile): boolean => etcd.token !== undefined && ca.fingerprint !== undefined;
 
+/** Whether this computer's state has no trace of the cluster. */
 export const isUnknownHere = ({ ca, resolved, requests, bootstrappedAt }: ControllerState): boolean =>
   [ca.client, resolved, requests, bootstrappedAt].every((part) => part === undefined);
 

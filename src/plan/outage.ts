@@ -1,6 +1,7 @@
 /**
- * Warns if a plan interrupts the cluster: stopping a running majority counts as a loss. Every plan of `planCluster`
- * passes `withOutages`, and `safety/find-outage.ts` finds the outage. Pure.
+ * Warns if a plan interrupts the cluster by stopping a running majority. Such a finding is marked `isLoss`, so that it
+ * is shown beside the confirmation. Every plan of `planCluster` passes `withOutages`, and `safety/find-outage.ts`
+ * finds the outage. Pure.
  */
 import { formatList } from '../base/format.ts';
 import { t } from '../base/language.ts';
@@ -15,13 +16,14 @@ import {
 import type { Action, Plan } from './types.ts';
 import type { ClusterView, HostView } from './view.ts';
 
+/** A runtime "is shared" if the kubelet that runs the member also belongs to a Kubernetes cluster. */
 const isKubernetesNode = (view: HostView): boolean => view.isControlPlane || view.runtime.isShared(view);
 
 /** etcd waits for the API server's watches when it stops, and the kubelet is restarted before it starts etcd again. */
 export const estimateOutage = ({ hosts }: Pick<ClusterView, 'hosts'>): string =>
   hosts.some(isKubernetesNode) ? t`about half a minute` : t`a few seconds`;
 
-/** The losses that say that the cluster will be unavailable. A plan needs only one of them. */
+/** The ids of findings that say that the cluster will be unavailable. A plan needs only one of them. */
 const OUTAGES = ['restart-outage', 'rotation-at-once', 'drill-outage', 'cluster-ends'];
 
 export function withOutages(cluster: ClusterView, plan: Plan): Plan {
@@ -46,13 +48,14 @@ function warnOfOutage(cluster: ClusterView, actions: readonly Action[]): Finding
 
 function explain({ serves }: ClusterView, { size, isTogether, isPermanent }: Outage): string {
   if (!serves) return t`etcd is running, and may still be serving clients that are already connected.`;
+  // `size` is the number of members. The special texts below are only for a rolling restart of one or two.
   if (isPermanent || isTogether || size > 2) return t`Clients get errors or have to wait during that time.`;
   if (size === 1) return t`Its only member is restarted.`;
   return t`With two members, quorum needs both; with three, one could restart without downtime.`;
 }
 
 /**
- * Notes that the old etcd on a returning host is stopped. A host that a rescue left out may still serve clients as a
+ * Notes that the old etcd is stopped on a host that rejoins the cluster. A host that a rescue left out may still serve clients as a
  * second cluster. This is no warning, because a removed member exits and restarts all the time, and a warning that
  * comes and goes would invalidate an accepted plan.
  */

@@ -17,6 +17,7 @@ const TOLERANCE_MS = 2000;
 export function findOverrides(view: HostView, wanted: Readonly<Record<string, string>>): Map<string, string> {
   const { process, current = {}, facts, layout, runtime, former } = view;
   const overrides = new Map<string, string>();
+  // `former` is set for an adopted member that still has its original unit. Its drop-ins are moved aside anyway.
   if (process === undefined || process.isEnvironmentHidden || former) return overrides;
   const startedAfterLastChange =
     (process.startedAt ?? 0) + TOLERANCE_MS > (facts.files[layout.confFile]?.changedAt ?? 0);
@@ -27,6 +28,7 @@ export function findOverrides(view: HostView, wanted: Readonly<Record<string, st
   );
   for (const path of runtime.listOverrides(view)) {
     const dropIn = (facts.files[path]?.content ?? '').replace(/^\s*[#;].*$/gm, '');
+    // A process that is older than its configuration may differ for that reason alone.
     // The member's own environment file wins over a drop-in's Environment=, but not over an EnvironmentFile= that is
     // read after it.
     const loadsOtherFile = startedAfterLastChange && /^\s*EnvironmentFile\s*=/m.test(dropIn);
@@ -42,11 +44,11 @@ export function warnOfOverrides(cluster: ClusterView): Findings {
   if (isRepair(cluster.input) || isRenewal(cluster.input)) return [];
   return cluster.hosts.map((view) => {
     if (view.runtime.listOverrides(view).length === 0) return [];
-    const found = findOverrides(view, renderMemberFiles(cluster, view).variables);
-    if (found.size === 0) return [];
+    const overrides = findOverrides(view, renderMemberFiles(cluster, view).variables);
+    if (overrides.size === 0) return [];
     return warn('drop-in-overrides', [view], {
       isUnmet: true,
-      what: t`On ${view.name}, ${formatList(unique([...found.values()]))} overrides ${formatSome([...found.keys()])}.`,
+      what: t`On ${view.name}, ${formatList(unique([...overrides.values()]))} overrides ${formatSome([...overrides.keys()])}.`,
       why: t`A replay does not change your drop-ins.`,
       remedy: [t`Remove the setting there, or add it to etcd.extraArgs in the profile. Then replay.`],
     });

@@ -17,9 +17,11 @@ import type { HostView } from './view.ts';
 const listDataSamples = ({ dataDir }: Layout): string[] =>
   ['member', 'member/wal', 'member/snap', 'member/snap/db'].map((name) => posix.join(dataDir, name));
 
+/** The folder with the current and the previous version of the member's certificates. */
 const getVersionsFolder = ({ versionedFolder }: Layout): string | undefined =>
   versionedFolder && `${versionedFolder.path}/.versions`;
 
+/** PACKAGE_HOME is the home folder that the etcd package gives its user. */
 const hasDataInPackageHome = (layout: Layout): boolean =>
   listDataFolders(layout).some((path) => path !== PACKAGE_HOME && isInPackageHome(path));
 
@@ -58,8 +60,9 @@ export function planOwners(view: HostView): { actions: Action[]; restart: string
 }
 
 /**
- * Whether the member's files should belong to the etcd user. A pod runs as root, and an adopted member's data changes
- * owner with its conversion.
+ * Whether the host has, or had (`returns`), a member of this cluster whose files should belong to the etcd user. That
+ * excludes the local sandbox, a pod, which runs as root, and an adopted member (`former`), whose data changes owner
+ * with its conversion.
  */
 const belongsToEtcdUser = ({ layout, runtime, isOurs, returns, former }: HostView): boolean =>
   layout.kind !== 'embedded' && !runtime.runsImage && former === undefined && (isOurs || returns);
@@ -74,7 +77,7 @@ function listWrongDataOwners(view: HostView): FileFact[] {
   return [
     // The repair follows no links, so it could never change what lies behind one.
     ...[data, log].flatMap((files) => (files.some(({ target }) => target) ? [] : files.filter(isOfAnotherUser))),
-    ...listClosedHome(view),
+    ...listInaccessibleHome(view),
   ];
 }
 
@@ -94,24 +97,26 @@ function runsAsEtcd(view: HostView): boolean {
 
 const isOfAnotherUser = ({ owner }: FileFact): boolean => owner !== 'etcd';
 
+/** For the certificates' folders, which need the group etcd, and root or etcd as their owner. */
 const hasForeignOwner = ({ owner, group }: FileFact): boolean => group !== 'etcd' || !['root', 'etcd'].includes(owner);
 
 /**
  * The package's home folder, if it belongs to a former user ID and etcd cannot enter it. Debian's package closes that
  * folder to all but its owner.
  */
-function listClosedHome({ layout, facts }: HostView): FileFact[] {
+function listInaccessibleHome({ layout, facts }: HostView): FileFact[] {
   const home = facts.files[PACKAGE_HOME];
   if (home?.kind !== 'folder' || !hasDataInPackageHome(layout) || !isOfAnotherUser(home)) return [];
   // If root owns the folder, an administrator has closed it on purpose.
   if (home.owner === 'root') return [];
-  const isOpen = (home.mode & 0o001) !== 0 || (home.group === 'etcd' && (home.mode & 0o010) !== 0);
-  return isOpen ? [] : [home];
+  const canOthersEnter = (home.mode & 0o001) !== 0;
+  const canEtcdGroupEnter = home.group === 'etcd' && (home.mode & 0o010) !== 0;
+  return canOthersEnter || canEtcdGroupEnter ? [] : [home];
 }
 
 /**
- * The data directory is repaired after a separate WAL directory, which no plan checks. So the next plan notices an
- * interrupted repair.
+ * The folders to repair, in order. No plan checks the owner of a separate WAL directory, so it comes before the data
+ * directory: an interrupted repair then still shows in the latter.
  */
 function listOwnedFolders(view: HostView): OwnedFolder[] {
   const { layout, isOurs } = view;
@@ -121,7 +126,7 @@ function listOwnedFolders(view: HostView): OwnedFolder[] {
     ...data.map((path) => ({ path, scope: 'data' as const })),
     ...(openrc ? [{ path: posix.dirname(openrc.logFile), scope: 'contents' as const }] : []),
     ...(versionedFolder ? [{ path: versionedFolder.path, scope: 'versions' as const }] : []),
-    ...listClosedHome(view).map(({ path }) => ({ path, scope: 'folder' as const })),
+    ...listInaccessibleHome(view).map(({ path }) => ({ path, scope: 'folder' as const })),
   ];
 }
 

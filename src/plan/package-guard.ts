@@ -58,6 +58,7 @@ export function planGuardRemoval({ name, facts }: { name: string; facts: HostFac
 function needsGuard(view: HostView): boolean {
   const { manager, installed, canBePurged } = view.facts.package;
   if (manager !== 'apt' || view.archive === undefined) return false;
+  // A package that was removed can still be purged, which deletes its home folder.
   return installed !== undefined || (canBePurged === true && hasDataInPackageHome(view));
 }
 

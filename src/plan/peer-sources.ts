@@ -10,7 +10,7 @@ import { formatOnHost, type HostLogin, toRootCommands } from '../hosts/service-c
 import { normalizeIp } from '../pki/ip.ts';
 import type { Profile } from '../profile/schema.ts';
 
-/** A member would dial another one from an address that is not its own in the profile. */
+/** The member `from` would connect to the member `to` from `address`, which is not its own address in the profile. */
 export interface UnexpectedSource {
   from: string;
   to: string;
@@ -18,8 +18,8 @@ export interface UnexpectedSource {
 }
 
 /**
- * With this feature gate, etcd 3.6 and later dial from their advertised address. A name has no effect, and with an IPv6 address etcd
- * does not start (client/pkg/transport/transport.go).
+ * With this feature gate, etcd 3.6 and later dial from their advertised address. The gate has no effect if that is a
+ * DNS name, and with an IPv6 address etcd does not start (client/pkg/transport/transport.go).
  */
 export const hasLocalAddressGate = (featureGates: unknown): boolean =>
   /(?:^|,)\s*SetMemberLocalAddr=true\s*(?:,|$)/.test(String(featureGates));
@@ -41,6 +41,7 @@ export function findUnexpectedSources(
   const { hosts } = profile;
   return hosts.flatMap(({ name: from, address: ownAddress }) => {
     if (dialsFromOwnAddress(profile, from)) return [];
+    // By destination: the source address that the host's routes choose.
     const sources = facts.find(({ host }) => host === from)?.sources ?? {};
     return hosts.flatMap(({ name: to, address: destination }) => {
       const address = to === from ? undefined : sources[destination];
@@ -88,10 +89,10 @@ export function adviseOnTemporary(
   const entry = facts.addresses.find(({ address }) => normalizeIp(address) === normalizeIp(source));
   if (!entry?.isTemporary || !/^[\w.-]+$/.test(entry.interface)) return undefined;
   const file = '/etc/sysctl.d/99-etcd-stable-address.conf';
-  const [write, load = ''] = toRootCommands(facts, [`tee ${file}`, `sysctl -p ${file}`]);
+  const [writeCommand, loadCommand = ''] = toRootCommands(facts, [`tee ${file}`, `sysctl -p ${file}`]);
   return [
     t`${source} is a temporary IPv6 address and will expire. Turn off IPv6 privacy extensions on ${facts.host}, also in NetworkManager or netplan if they enable them:`,
-    formatOnHost(host, [`echo net/ipv6/conf/${entry.interface}/use_tempaddr=0 | ${write}`, load], facts),
+    formatOnHost(host, [`echo net/ipv6/conf/${entry.interface}/use_tempaddr=0 | ${writeCommand}`, loadCommand], facts),
   ];
 }
 

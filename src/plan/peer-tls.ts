@@ -24,13 +24,13 @@ import { renderMemberFiles } from './member-files.ts';
 import type { Action, FileChange } from './types.ts';
 import type { ClusterView, HostView } from './view.ts';
 
-/** A replay changes the peer URLs of adopted clusters only. */
+/** True for the doctor's fix. A replay (a run that applies the profile) does so only for a cluster that is being adopted. */
 export const canChangePeerUrls = (input: PlanInput): boolean =>
   input.allowed.peerUrls === 'https' || (canServeWithoutTls(input.state) && !postponesOtherWork(input));
 
 /**
- * The member as the cluster lists it, if other members dial it without TLS. None for a replay, which leaves peer URLs alone. Without a
- * quorum any member that answers still knows the list.
+ * The member's entry in the cluster's list, if its peer URL is still http and this run may change it. Without a quorum,
+ * any member that answers still knows the list.
  */
 const findHttpMember = ({ input }: ClusterView, { name }: HostView): EtcdMember | undefined =>
   canChangePeerUrls(input) && !isRenewal(input)
@@ -61,10 +61,10 @@ function planMemberSwitch(cluster: ClusterView, view: HostView, member: EtcdMemb
   const peerUrls = member.peerUrls.map(toHttps);
   const before = renderMemberFiles(cluster, { ...view, peerScheme: 'http' }).files;
   const files = renderMemberFiles(cluster, view).files.flatMap(({ path, text, owned }): FileChange[] => {
-    const present = before.find((each) => each.path === path)?.text;
-    return present === undefined || present === text
+    const textWithHttp = before.find((each) => each.path === path)?.text;
+    return textWithHttp === undefined || textWithHttp === text
       ? []
-      : [{ path, content: { kind: 'text', text }, ...owned, change: 'replace', before: present }];
+      : [{ path, content: { kind: 'text', text }, ...owned, change: 'replace', before: textWithHttp }];
   });
   const actions = [
     ...planAction('member-update', name, {

@@ -57,10 +57,14 @@ const PHASE_OF: Partial<Record<Action['kind'], Phase>> = {
 export function getPhase(plan: Plan, action: Action): Phase {
   const hasAction = (kind: Action['kind']) => plan.actions.some((each) => each.kind === kind);
   if (action.kind === 'restart') return action.wasRunning ? 'restart' : 'start';
+  // An action may name its own phase in `column`.
   const usualPhase = action.column ?? PHASE_OF[action.kind];
+  // An uninstall has only two phases.
   if (plan.removal) return usualPhase === 'stop' ? 'stop' : 'remove';
+  // `mend` is the general kind for shell commands, which also removes timers.
   const setsUpTimer = action.kind !== 'mend' && (action.round === LAST_ROUND || action.kind === 'install-tools');
   if (usualPhase === undefined && setsUpTimer) return 'schedule';
+  // In a restore, actions without a phase of their own belong to the restore.
   if (hasAction('snapshot-place')) return usualPhase ?? 'restore';
   // Everything that prepares a new member is shown as one phase.
   const addsMembers = plan.state === 'new' || hasAction('member-add');
@@ -69,7 +73,10 @@ export function getPhase(plan: Plan, action: Action): Phase {
   return usualPhase ?? (hasAction('member-remove') ? 'leave' : 'apply');
 }
 
-/** Whether the run ends with a verification of the cluster. */
+/**
+ * Whether the run ends with a verification of the cluster. It does not after an uninstall, while certificates wait for
+ * an external CA, or if more steps are still to be planned.
+ */
 export const isVerified = ({ removal, waiting, unfinished }: Plan): boolean => !(removal || waiting || unfinished);
 
 export const VERIFICATION = t`test every TLS connection, a write and a read`;

@@ -33,6 +33,7 @@ export function planRequests(cluster: ClusterView): RequestPlan | undefined {
   const dueByHost = new Map(hosts.map((view) => [view.name, checkHostCertificates(cluster, view).filter(isDue)]));
   const { joining } = input.allowed;
   // A renewal may wait for weeks. Meanwhile members can leave and join: only the newcomer's certificates are needed.
+  // So an operation that does only its own work needs just those, unless it moves all members to new addresses.
   const isNeeded = (host: string) => !postponesOtherWork(input) || isMove(input) || joining?.includes(host) === true;
   const clients = isNeeded('controller') ? checkClientCertificates(cluster).filter(isDue) : [];
   const neededLeaves = [...[...dueByHost].flatMap(([host, leaves]) => (isNeeded(host) ? leaves : [])), ...clients];
@@ -55,21 +56,21 @@ export function planRequests(cluster: ClusterView): RequestPlan | undefined {
 const isMissing = ({ request }: DueLeaf): boolean => request?.certificatePem === undefined;
 
 /**
- * Warns of pending keys for which this computer has no request. They come from an interrupted run, or from another
- * computer's requests.
+ * Warns of pending keys (keys on a host that wait for their certificate) for which this computer has no request. They
+ * come from an interrupted run, or from another computer's requests.
  */
 function warnOfUnknownKeys(
   { input, hosts, profileArg }: ClusterView,
   byHost: ReadonlyMap<string, DueLeaf[]>,
 ): Findings {
-  const unknown = hosts.filter(({ name, layout, facts }) =>
+  const hostsWithUnknownKeys = hosts.filter(({ name, layout, facts }) =>
     byHost
       .get(name)
       ?.some(({ leaf }) => !input.state.requests?.[leaf.id] && facts.files[getPendingKeyPath(layout, leaf)]),
   );
-  if (unknown.length === 0) return [];
-  return warn('waiting-key-unknown', unknown, {
-    what: t`${formatList(unknown, t`has a pending key`, t`have pending keys`)} for certificates that were not requested from this computer; ${pluralize(unknown.length, t`it will be`, t`they will be`)} replaced.`,
+  if (hostsWithUnknownKeys.length === 0) return [];
+  return warn('waiting-key-unknown', hostsWithUnknownKeys, {
+    what: t`${formatList(hostsWithUnknownKeys, t`has a pending key`, t`have pending keys`)} for certificates that were not requested from this computer; ${pluralize(hostsWithUnknownKeys.length, t`it will be`, t`they will be`)} replaced.`,
     why: t`Either a run was interrupted, or another computer created the CSRs. In the latter case its keys are lost, and certificates signed for them are unusable.`,
     remedy: [
       t`If the CSRs are already being signed, continue on the computer that created them:`,
@@ -79,6 +80,9 @@ function warnOfUnknownKeys(
   });
 }
 
+/**
+ * @param folder where the host holds the new keys; undefined for client certificates, whose keys stay on this computer
+ */
 function planRequest(host: string, leaves: readonly DueLeaf[], folder: string | undefined): Action[] {
   const leavesWithoutRequest = leaves.filter(({ request }) => !request);
   if (leavesWithoutRequest.length === 0) return [];
@@ -122,7 +126,8 @@ export function noteWaiting(
   const consequence = isOne
     ? t`until it arrives, anything that needs it is left unchanged.`
     : t`until they arrive, the members that need them are left unchanged.`;
-  if (newRequestCount === total)
+  const areAllRequestsNew = newRequestCount === total;
+  if (areAllRequestsNew)
     return note('waiting-for-certificates', hosts, {
       what: t`${total} ${total === 1 ? t`certificate needs` : t`certificates need`} to be signed by the external CA: ${names}.`,
       why: `${isOne ? t`A CSR is created for it` : t`CSRs are created for them`}; ${consequence}`,

@@ -1,4 +1,8 @@
-/** Computes the ordered actions from profile, facts and state. Pure: the same input gives the same plan. */
+/**
+ * Computes the ordered actions from profile, facts and state. Pure: the same input gives the same plan. The default
+ * plan is a "replay", which makes the hosts match the profile; an operation, such as an upgrade, extends or replaces
+ * it. The "controller" is this computer.
+ */
 
 import { formatDays, formatList } from '../base/format.ts';
 import { t } from '../base/language.ts';
@@ -210,21 +214,27 @@ export function listLeavesToSign({ actions }: Plan): LeafSpec[] {
 export function needsAuthority({ profile, state }: Pick<PlanInput, 'profile' | 'state'>, plan: Plan): boolean {
   if (plan.removal || profile.ca.source === 'self-signed' || isBlocked(plan)) return false;
   if (listLeavesToSign(plan).length > 0) return true;
+  // The cluster has its own intermediate CA, so the external one is needed only to create that.
   if (hasOwnAuthority(profile)) return state.ca.client === undefined;
   return state.caPlace !== undefined && state.rotation === undefined && state.caPlace !== formatCaPlace(profile);
 }
 
+/**
+ * The actions on this computer: creating or trusting the CAs, and the clients' certificates. An anchor is `client` or
+ * `peer`.
+ */
 function planController(cluster: ClusterView, requests: RequestPlan | undefined): Action[] {
   const { anchors, ca, input } = cluster;
   const hasOwnCa = hasOwnAuthority(input.profile);
   const missingCas = anchors.filter((anchor) => input.state.ca[anchor] === undefined);
-  // An adopted cluster without TLS gets its CA by its first replay.
+  // An adopted cluster without TLS gets its CA from its first replay, not from another operation. `former` marks a
+  // member that still has its original setup.
   if (missingCas.length > 0 && postponesOtherWork(input) && cluster.hosts.some(({ former }) => former)) return [];
   const clientActions = requests?.controllerActions ?? planClients(cluster);
   if (missingCas.length === 0) return clientActions;
   if (!hasOwnCa) {
     const fingerprints = [...new Set(anchors.flatMap((anchor) => ca[anchor]?.fingerprint ?? []))];
-    // The fingerprints are shortened, but long enough to distinguish two CAs of one name.
+    // The fingerprints are shortened to four bytes (11 characters), enough to distinguish two CAs of one name.
     const shortFingerprints = fingerprints.map((print) => `${print.slice(0, 'SHA256:'.length + 11)}…`).join(', ');
     const adopt = planAction('adopt-ca', 'controller', {
       id: 'adopt-ca',
@@ -254,7 +264,10 @@ function describeNewCas(anchors: readonly string[], parent: string | undefined):
   return parent ? t`create a CA signed by "${parent}"` : t`create a self-signed CA`;
 }
 
-/** While adopted members still run as they were built, or a move is unfinished, a change of members leaves all others as they are. */
+/**
+ * Selects the hosts that the run may change. Usually that is all of them. A member change touches only the joining
+ * hosts while adopted members still have their original setup, or while a move to new addresses is unfinished.
+ */
 const isParticipant = ({ input, hosts }: ClusterView) => {
   const { allowed } = input;
   const hasUnconvertedMembers = postponesOtherWork(input) && hosts.some(({ former }) => former !== undefined);

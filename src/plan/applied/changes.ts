@@ -10,9 +10,13 @@ import type { Difference } from '../../profile/differences.ts';
 import type { Profile } from '../../profile/schema.ts';
 import type { SettingChange } from '../types.ts';
 
+/**
+ * What is needed to describe a loss: something that a changed setting takes away, such as backups or a client's access.
+ */
 export interface LossContext {
   /** The profile after the change. */
   profile: Profile;
+  /** The profile's name or path, quoted for commands. */
   profileArg: string;
   /** How many backups each host has, if they were counted. */
   backups?: readonly number[] | undefined;
@@ -23,12 +27,14 @@ export interface LossContext {
 /** @returns false if the change takes nothing away */
 type DescribeLoss = (change: Difference, context: LossContext, all: readonly Difference[]) => string | false;
 
+/** The entries that the change removes from a list. Hosts are named by their address. */
 const listRemoved = ({ from, to }: Difference): string[] => {
   const toNames = (list: unknown) => (Array.isArray(list) ? list.map((each) => each?.address ?? each) : []);
   return toNames(from).filter((name) => !toNames(to).includes(name));
 };
 
 const describeFewerBackups: DescribeLoss = ({ from, to }, { backups }) => {
+  // `from` and `to` are the numbers of backups to keep. Without a count, a host is assumed to have the old maximum.
   const surplusByHost = (backups ?? [Number(from)]).map((count) => count - Number(to));
   const largestSurplus = Math.max(...surplusByHost);
   if (Number(to) >= Number(from) || largestSurplus <= 0) return false;
@@ -37,6 +43,7 @@ const describeFewerBackups: DescribeLoss = ({ from, to }, { backups }) => {
   return t`deletes up to ${formatCount(largestSurplus, 'backup')} on each host`;
 };
 
+/** For the field `certificates.clients.NAME`. */
 const describeRemovedClient: DescribeLoss = ({ path: [, , client = ''], to }, { profile, profileArg, isValid }) => {
   if (to !== undefined || !isValid(client)) return false;
   const revoke = nameProgram(`etcd-wizard certs revoke ${profileArg} ${quote(client)}`);
@@ -62,6 +69,7 @@ function staysConnected(
 
 const describeDisconnectedProgram: DescribeLoss = (change, { profile }, all) => {
   const dropped = listRemoved(change).filter((name) => !staysConnected(name, change.path[1], profile, all));
+  // The removed value was `true`, or a section that contains it, such as `connected: true`.
   const isTurnedOff = change.to === undefined && JSON.stringify(change.from).includes('true');
   return (dropped.length > 0 || isTurnedOff) && t`the installed files stay valid, but are no longer renewed`;
 };

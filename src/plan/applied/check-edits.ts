@@ -1,6 +1,8 @@
 /**
- * Sorts the pending edits that an operation does not own, by what the hosts show. This computer's record alone does not
- * prove that an edit can wait: an interrupted run may have begun to apply it.
+ * An operation, such as an upgrade, applies only the profile's fields that it owns. The user's other unapplied edits
+ * normally wait for a replay (a run that applies the whole profile). This file checks on the hosts whether they can:
+ * an interrupted run may have begun to apply one. The "record" is the file on each member with the last applied
+ * settings, and the "seen record" is this computer's copy of it.
  */
 
 import { findListed } from '../../etcd/members.ts';
@@ -33,6 +35,7 @@ interface PendingEdits {
  * @param cluster as read with the profile that lacks the edits
  */
 export function sortEdits(cluster: ClusterView, { wantedProfile, seenRecord, edits }: PendingEdits): SortedEdits {
+  // A blank host does not have this cluster's settings yet.
   const blankHosts = cluster.hosts.filter((view) => !hasSettings(view, seenRecord));
   // On blank hosts no settings are in effect, so nothing waits. If no host could be read, they may well have the cluster.
   if (cluster.hosts.length > 0 && blankHosts.length === cluster.hosts.length)
@@ -52,6 +55,7 @@ export function sortEdits(cluster: ClusterView, { wantedProfile, seenRecord, edi
     if (isReadableFromHosts(edit)) return !editsNotInEffect.includes(edit);
     return isServedWith(cluster, wantedProfile, edit);
   };
+  // `ownFields` builds a test for whether an edit lies in one of the given fields.
   const isOfBlankHost = ownFields(...blankHosts.map(({ name }) => ['hosts', name]));
   const neededEdits = editsToSort.filter((edit) => isOfBlankHost(edit) || isPartlyApplied(edit));
   return { waitingEdits: editsToSort.filter((edit) => !neededEdits.includes(edit)), neededEdits };
@@ -70,7 +74,8 @@ function hasSettings(
   if (configuredCluster === undefined) return hasStarted && facts.files[RECORD_FILE] !== undefined;
   if (configuredCluster !== profile.name) return false;
   // etcd may have refused the first settings, and the edit may be their correction.
-  if (serial === BEFORE_FIRST && !hasStarted) return false;
+  const isFirstSetup = serial === BEFORE_FIRST;
+  if (isFirstSetup && !hasStarted) return false;
   // An interrupted restore has replaced the token. It has left the old record in place, unless the host was blank.
   return current?.ETCD_INITIAL_CLUSTER_TOKEN === profile.etcd.token || facts.files[RECORD_FILE] !== undefined;
 }
@@ -124,6 +129,7 @@ function isServedWith(cluster: ClusterView, wantedProfile: Profile, edit: Differ
     const after = renderMemberFiles(editedCluster, editedView).variables;
     const changedVariables = Object.keys({ ...before, ...after }).filter((each) => before[each] !== after[each]);
     const processSettings = view.runtime.readProcessSettings(view.process, after);
+    // A process that reads a configuration file shows no variables. The file on the host (`current`) counts then.
     const showsSettings = Object.keys(processSettings).some((each) => each.startsWith('ETCD_'));
     const settings = showsSettings ? processSettings : view.current;
     return changedVariables.length > 0 && changedVariables.every((each) => settings?.[each] === after[each]);

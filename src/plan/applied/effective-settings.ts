@@ -1,7 +1,7 @@
 /**
- * Reads the effective settings: those that the cluster runs with now, in the form of a profile. The members' record has
- * all of them, but it may be missing, and releases up to 1.1 do not update it. So wherever the hosts show a setting,
- * that value counts. Other fields come from the record.
+ * Reads the effective settings: those that the cluster runs with now, in the form of a profile. The record, a file
+ * that each run leaves on the members, has all of them. But it may be missing, and etcd-wizard up to 1.1 does not
+ * update it. So wherever the hosts show a setting, that value counts. Other fields come from the record.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { unique } from '../../base/unique.ts';
@@ -43,8 +43,8 @@ export function readEffectiveSettings(
 const toHours = (every = ''): number => Number.parseInt(every, 10) * (every.endsWith('d') ? 24 : 1);
 
 /**
- * The backup schedule. After an interrupted run the hosts may disagree. Then a schedule other than the wanted one counts, because its
- * hosts still have something to lose.
+ * The backup schedule. After an interrupted run the hosts may disagree. Then a schedule other than the wanted one
+ * counts, so that the plan still reports the change and any backups that it deletes.
  */
 function readSnapshots(
   hosts: readonly HostView[],
@@ -74,7 +74,9 @@ function readNotify(hosts: readonly HostView[], { notify }: Profile): Profile['n
 /** With a wrong value for one of these flags, a member runs well but rejects clients or peers. */
 const HANDSHAKE_FLAGS = /^(?:cipher-suites|tls-.+|enable-grpc-gateway)$/;
 
-/** Whether a flag's value cannot be the fault that a repair is about, because a member runs with it. */
+/**
+ * Whether a repair can rule out this value of a flag as the fault, because one of the cluster's members runs with it.
+ */
 function isHarmless(hosts: readonly HostView[], flag: string, value: string | undefined): boolean {
   if (HANDSHAKE_FLAGS.test(flag)) return false;
   const running = hosts.flatMap(({ facts, foreign }) => facts.etcdProcesses.filter((each) => !foreign.includes(each)));
@@ -92,6 +94,7 @@ function renderAsWritten(cluster: ClusterView, view: HostView): Record<string, s
   const versions = unique([view.version, ...earlierVersions.filter((version) => version !== undefined)]);
   const countDiffering = (variables: Record<string, string>) =>
     Object.keys({ ...variables, ...current }).filter((each) => variables[each] !== current[each]).length;
+  // The file does not name its version, so the rendering that is closest to it (`current`) is taken.
   return versions
     .map((version) => renderMemberFiles(cluster, { ...view, version }).variables)
     .reduce((best, each) => (countDiffering(each) < countDiffering(best) ? each : best));
@@ -122,6 +125,7 @@ function readExtraArgs(
     const isShared = hosts.length > 1 && values.every((value) => value === firstValue);
     const isWorking = isRepair(cluster.input) ? isHarmless(hosts, flag, firstValue) : cluster.serves;
     const isSetting = isShared && isWorking;
+    // The hosts already have the wanted value.
     if (isSetting && firstValue === wantedVariables[toVariableName(flag)]) continue;
     const effectiveValue =
       recordedSettings && !isSetting ? recordedSettings.etcd.extraArgs[flag]?.toString() : firstValue;
@@ -195,6 +199,7 @@ function readClients(
     if (effectiveAccess === undefined) return client;
     return {
       ...client,
+      // The profile's own list is kept if only its order differs, so that no change is reported.
       access: access && toComparable(access) === toComparable(effectiveAccess) ? access : effectiveAccess,
     };
   });

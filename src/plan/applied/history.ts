@@ -1,4 +1,9 @@
-/** What a run knows of earlier runs, and which part of the profile its operation may apply. Both scoping layers read this. */
+/**
+ * What a run knows of earlier runs, and which part of the profile its operation may apply. `engine/scope.ts` and
+ * `keep-settings.ts` use it to leave the other fields for a replay, the run that applies the whole profile. The
+ * "record" is the file on each member with the last applied settings, and a "pending edit" is a change to the profile
+ * that no run has applied yet.
+ */
 import type { Difference } from '../../profile/differences.ts';
 import type { Owns } from '../../profile/owned-fields.ts';
 import { parseProfile } from '../../profile/parse.ts';
@@ -10,7 +15,7 @@ export interface History {
   wantedProfile: Profile;
   /**
    * The profile as this computer stores it, before the operation's own edit. Absent if the user chose the wanted profile on purpose: by
-   * its path, or with `--undo-newer`. Then the run does not stop for unseen changes.
+   * its path, or with `--undo-newer`. Then the run does not stop for changes made from another computer.
    */
   savedProfile: Profile | undefined;
   /** Set if the user gave the profile by its path: the saved profile of the same cluster, which this run does not update. */

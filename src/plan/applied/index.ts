@@ -1,5 +1,9 @@
 /**
- * Decides which settings a run applies, and plans it. The glossary in docs/architecture.md defines the terms.
+ * Decides which settings a run applies, and plans it. The main terms (see the glossary in docs/architecture.md):
+ * - The record is the file on each member with the last applied settings. The effective settings are those in use now.
+ * - An operation owns the fields that it takes from the profile. The user's other edits wait for a replay, the run that
+ *   applies the whole profile, unless they are needed now.
+ * - Unseen changes were applied from another computer or file, and are missing in this computer's saved profile.
  *
  * `engine/scope.ts` has already taken the waiting edits out of the wanted profile. What still differs from the effective settings
  * is handled here:
@@ -70,6 +74,7 @@ export function planWithHistory(
   return isLostDataTheOnlyFault ? planInScope(inputOfAllHosts, operation, history) : plan;
 }
 
+/** Plans the run with only those settings that its operation may apply. */
 function planInScope(input: PlanInput, operation: OperationPlan | undefined, history: History | undefined): Plan {
   if (history === undefined) return planCluster(input, operation);
   const { wantedProfile, seenRecord, waitingEdits = [] } = history;
@@ -146,6 +151,7 @@ function mustApply(difference: Difference, input: PlanInput, settings: Settings,
   return isRestore(input) && !canKeep(difference);
 }
 
+/** A client's limits are the key prefixes that it may access. They need etcd's authentication. */
 const isClientLimit = ownFields('certificates.clients.*.access');
 
 /**
@@ -204,12 +210,14 @@ function buildNextRecord(
   return { previousRecord: record, profile, changesSettings, isProfileOutdated };
 }
 
+/** What `describeChanges` needs in order to say what a changed setting takes away. */
 function createLossContext(
   cluster: ClusterView,
   { wantedProfile, backupCounts }: History,
   record: FoundRecord | undefined,
 ): LossContext {
   const { input, profileArg } = cluster;
+  // Whether the client may still have a certificate that is not revoked.
   const isValid = (name: string) => {
     const revocations = listRevoked(cluster);
     const knownCertificates = [

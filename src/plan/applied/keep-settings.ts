@@ -25,7 +25,7 @@ import { listSignedNames } from './effective-settings.ts';
 import { takeFields } from './pending-edits.ts';
 import { RECORD_FILE } from './record.ts';
 
-/** The settings that a run must leave as the hosts have them. */
+/** "Kept settings" differ from the profile, but the run must leave them as the hosts have them. */
 interface KeptSettings {
   effectiveSettings: Profile;
   /** The differences between the effective settings and the wanted profile that the run does not apply. */
@@ -40,6 +40,7 @@ type IsKept = (field: string) => boolean;
 const SETTINGS_DIFFER = 'settings-differ';
 
 export function planKeepingSettings(input: PlanInput, operation: OperationPlan | undefined, scope: KeptSettings): Plan {
+  // An operation with a plan of its own does not write the profile's settings.
   if (operation?.replace) return planCluster(input, operation);
   const keptFields = listFields(scope.keptSettings);
   const isKept: IsKept = (parent) => keptFields.some((field) => `${field}.`.startsWith(`${parent}.`));
@@ -67,8 +68,10 @@ export function planKeepingSettings(input: PlanInput, operation: OperationPlan |
     // A member's files cannot be written without those settings, but a repair can start the member with the files that it has.
     actions = isRepair(input) ? listPlainStarts(actions) : [];
     if (actions.length === 0) return { ...plan, actions, findings: [stopForKeptFields(keptFields, scope.nextCommand)] };
+    // The other findings were about the dropped actions. Only the warnings about skipped hosts stay.
     findings = input.skipped ?? [];
   }
+  // `consumers` are the client programs whose files a run installs. Those files also name the hosts.
   const keepsClientFiles = isKept('consumers') || isKept('hosts') || !canKeepAll;
   const reducedPlan = { ...plan, actions, findings, ...(keepsClientFiles && { keepsSettings: true as const }) };
   // The starts are checked again, because the members may now start from files that this run does not write.
@@ -120,7 +123,8 @@ function selectJobs(input: PlanInput, isKept: IsKept): JobPlan[] | undefined {
     // Backups and alerts are never what the doctor repairs.
     if (isRepair(input) && !job.changesMember && !isFirstSetup(input)) return [];
     if (!job.fields.some(isKept)) return job;
-    if (joining === undefined && !isRestore(input)) return [];
+    const canHaveNewHosts = joining !== undefined || isRestore(input);
+    if (!canHaveNewHosts) return [];
     // A new host has no job to lose, and should not go without backups. A host gets its record only when its first run ends.
     const isNewHost = ({ name, facts: { files } }: HostView) => {
       if (joining?.includes(name)) return true;

@@ -1,6 +1,7 @@
 /**
- * Finds the waiting edits that an operation cannot work without. If a plan is blocked, and the user has already edited
- * a field that can resolve the finding, the engine plans again with that edit.
+ * An operation normally leaves the user's unrelated edits of the profile waiting for a later run. This file finds those
+ * that it cannot work without: if a plan is blocked, and a waiting edit can resolve the finding, the engine plans again
+ * with that edit.
  */
 import type { Difference } from '../../profile/differences.ts';
 import { isDataFolder, type Owns, ownFields, RELEASE_FIELDS } from '../../profile/owned-fields.ts';
@@ -29,7 +30,10 @@ import type { Plan } from '../types.ts';
 export const SNAPSHOT_TOO_NEW = 'snapshot-too-new';
 export const MEMBER_TOO_OLD = 'member-too-old';
 
-/** A flag that the edit adds cannot be the one that blocks the plan. */
+/**
+ * Matches an edit that changes or removes one of etcd's extra flags. A newly added flag cannot be the one that blocks
+ * the plan.
+ */
 const correctsFlag: Owns = (edit) => ownFields('etcd.extraArgs')(edit) && edit.from !== undefined;
 
 /** The ids of blocking findings, with the fields whose edit can resolve them. Each id is the constant that its check reports. */

@@ -1,6 +1,7 @@
 /**
  * Notices that another computer has changed the settings or the CA since this computer last saw the cluster. A run must
- * not undo such unseen changes by accident.
+ * not undo such unseen changes by accident. The "record" is the file on each member with the last applied settings, and
+ * the "seen record" is this computer's copy of it. A record's `serial` rises with each change.
  */
 import { t } from '../../base/language.ts';
 import { formatRetry } from '../../base/retry.ts';
@@ -21,6 +22,7 @@ export interface Settings {
   record: FoundRecord | undefined;
   /** The settings in that record. Absent if a release that writes no record has changed the member list since. */
   recordedSettings: Profile | undefined;
+  /** The settings that the cluster runs with now. */
   effectiveSettings: Profile;
 }
 
@@ -43,6 +45,7 @@ function hasSameMembers({ input: { observed }, leaving }: ClusterView, profile: 
   if (observed === undefined || observed.members.length === 0) return true;
   const members = [...observed.members, ...(leaving ? [leaving] : [])];
   const entries = listMembers(profile).map((member) => findListed(members, member));
+  // A member has no name until its first start.
   const voters = members.filter(({ name, isLearner }) => name !== '' && !isLearner);
   return !entries.includes(undefined) && voters.every((voter) => entries.includes(voter));
 }
@@ -63,6 +66,7 @@ export function listUnseenChanges(
     listDifferences(record.profile, savedProfile),
   );
   if (seenRecord === undefined) return withoutAlreadyApplied(cluster, differences, savedProfile);
+  // The reachable members have missed the last run. Serial numbers are comparable only under the same cluster token.
   const isOlderRecord =
     record.serial < seenRecord.serial && record.profile.etcd.token === seenRecord.profile.etcd.token;
   if (isOlderRecord) return [];
@@ -109,6 +113,8 @@ export const stopForProfile = (
   seenRecord: SeenRecord | undefined,
 ): PreflightFinding =>
   stop('profile-outdated', [], {
+    // `saved` is set after this computer has applied a profile by its path. With the same serial, that was the last
+    // change.
     what:
       seenRecord?.saved && seenRecord.serial === record.serial
         ? t`The saved profile would undo changes that were applied from another file.`
@@ -129,13 +135,15 @@ export const stopForProfile = (
 export function checkAuthorities(cluster: ClusterView, record: FoundRecord): PreflightFinding | undefined {
   const { input, hosts, cas, formerCas } = cluster;
   const { rotation, beginsPhase, ca } = input.state;
-  // Without any CA here, other checks explain the import. A stolen or lost CA is replaced whatever the members trust.
+  // A record that only a minority has is not trusted. Without any CA here, other checks explain the import. A stolen
+  // or lost CA is replaced at once, whatever the members trust.
   if (!record.isAgreed || ca.client === undefined || (beginsPhase && rotation?.atOnce)) return undefined;
   const identify = (pem = '') => inspectChain(input, pem).map(identifyAuthority);
   const knownCas = [...getTrustedCas(cluster, 'client'), ...(cas.client ?? []), ...formerCas].map(identifyAuthority);
   const casOnHosts = hosts.flatMap(({ facts, layout }) => identify(facts.files[layout.trust.client]?.content));
   const hasNewCa = record.authorities.some((id) => !knownCas.includes(id) && casOnHosts.includes(id));
   const [nextCa = ''] = identify(rotation?.cas.client?.to.certificatePem);
+  // The record is about the same new CA, but further along. A record without a phase means that the rotation has ended.
   const isInLaterPhase =
     rotation !== undefined &&
     record.authorities.includes(nextCa) &&

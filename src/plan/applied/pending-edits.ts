@@ -1,7 +1,8 @@
 /**
  * Finds the pending edits: those that the user has made to the profile and that no run has applied yet. Also says which
  * kinds of edits never wait for a replay, and builds a profile without the others. The old values come from this
- * computer's own record, so a host cannot choose them.
+ * computer's own record of the last applied settings, so a host cannot choose them. A replay is the run that applies
+ * the whole profile.
  */
 import { groupBy } from '../../base/group.ts';
 import { unique } from '../../base/unique.ts';
@@ -27,8 +28,8 @@ const isCaAccess = ownFields(
 );
 
 /**
- * The kinds of client programs that are not connected. The profile lists their hosts only so that runs can update what
- * `handoff --install` put there.
+ * The kinds of client programs whose configuration the wizard does not manage (they are not "connected"). The profile
+ * lists their hosts only so that runs can update the files that `handoff --install` put there.
  */
 function listInstallTargets(profile: Profile): string[] {
   const connected = listConnected(profile).map(({ kind }) => kind);
@@ -51,6 +52,7 @@ export function changesOnlyAccess(difference: Difference, before: Profile, after
 export function listPendingEdits(oldSettings: Profile, wantedProfile: Profile): Difference[] {
   const differences = listDifferences(oldSettings, wantedProfile).filter((each) => !isArchives(each));
   // The comparison ignores local paths, but the path of an archive may name another release.
+  // So the archives are always added here, and `changesOnlyAccess` drops them again if their versions are the same.
   differences.push({ path: ['etcd', 'archives'], from: oldSettings.etcd.archives, to: wantedProfile.etcd.archives });
   return differences.filter(
     (each) => !changesOnlyAccess(each, oldSettings, wantedProfile) && each.path.join('.') !== 'etcd.token',
@@ -64,7 +66,7 @@ export function listPendingEdits(oldSettings: Profile, wantedProfile: Profile): 
 export const withoutBypassed = (edits: readonly Difference[], { profile, saved }: SeenRecord): Difference[] =>
   withoutOverlapping(edits, saved ? listDifferences(profile, saved) : []);
 
-const isClientPlace = ownFields('consumers.*.hosts', 'consumers.*.members', 'consumers.*.connected');
+const isClientHostField = ownFields('consumers.*.hosts', 'consumers.*.members', 'consumers.*.connected');
 
 /**
  * Whether the edit takes a host away from a client program. Such an edit never waits, because that host would still get
@@ -73,7 +75,7 @@ const isClientPlace = ownFields('consumers.*.hosts', 'consumers.*.members', 'con
 export function dropsClientHost(edit: Difference): boolean {
   const { path, from, to } = edit;
   const isProgram = path[0] === 'consumers' && path.length === 2;
-  if (!isProgram && !isClientPlace(edit)) return false;
+  if (!isProgram && !isClientHostField(edit)) return false;
   const toEntries = (value: unknown) => [value ?? []].flat().map((each) => JSON.stringify(each));
   return toEntries(from).some((entry) => !toEntries(to).includes(entry));
 }

@@ -38,17 +38,21 @@ const recordSchema = z.object({
   format: z.literal(1),
   serial,
   date: z.iso.datetime(),
+  /** The version of etcd-wizard that wrote the record. */
   version: z.string().max(100),
   profile: profileField,
   /** SHA-256 of the public key of each CA that signs for clients or is trusted for them. */
   authorities: z.array(z.string()),
+  /** The phase of an unfinished CA rotation. */
   rotation: z.enum(ROTATION_PHASES).optional(),
+  /** The client certificates that were issued. */
   clients: z
     .array(
       z.object({
         client: z.string().regex(CLIENT_NAME),
         serial: z.string().regex(/^[0-9A-F]{1,64}$/),
         fingerprint: z.string().regex(/^SHA256:[\w+/=:]{1,200}$/),
+        // Epoch milliseconds, within the range of a Date.
         notAfter: z.int().min(0).max(8e15),
       }),
     )
@@ -79,6 +83,7 @@ export interface FoundRecord extends AppliedRecord {
  * uninstall or restore, so a record counts only on a host whose configuration has the same token.
  */
 export function findRecord(factsOfHosts: readonly Pick<HostFacts, 'host' | 'files'>[]): FoundRecord | undefined {
+  // `holders` are the hosts whose files have the same text.
   const records = [...groupBy(factsOfHosts, ({ files }) => files[RECORD_FILE]?.content)].flatMap(([text, holders]) => {
     const record = text === undefined ? undefined : recordSchema.safeParse(parseJson(text)).data;
     const token = record?.profile.etcd.token;

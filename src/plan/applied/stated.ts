@@ -5,6 +5,7 @@
 import type { ActionKind, Plan, SettingChange } from '../types.ts';
 import { matchesField } from './changes.ts';
 
+/** Fields whose change is already evident from certain steps or findings of a plan. */
 interface Statement {
   /** Fields of the profile. A star stands for any name. */
   fields: string[];
@@ -17,7 +18,7 @@ interface Statement {
 
 /** Any other field is shown with its old and new value, because a step such as "write etcd.conf" does not explain it. */
 const STATEMENTS: readonly Statement[] = [
-  // Programs follow the members on which they run.
+  // A member change also changes the hosts of the client programs (`consumers`) that run on members.
   {
     fields: ['hosts.*', 'consumers.*.members', 'consumers.*.hosts'],
     actions: ['member-add', 'member-remove'],

@@ -38,8 +38,12 @@ export const describeDisk = ({ views, points }: DiskProblem): string =>
     t`The data disks of ${formatList(views)} are not mounted at ${formatList(points)}.`,
   );
 
-/** @param affected how many members have their data on a missing disk */
-export function describeMissingDisk(cluster: ClusterView, problem: DiskProblem, affected: number): PreflightFinding {
+/** @param membersWithoutData how many members of the whole cluster have their data on a missing disk */
+export function describeMissingDisk(
+  cluster: ClusterView,
+  problem: DiskProblem,
+  membersWithoutData: number,
+): PreflightFinding {
   return stop(DISK_MISSING, problem.views, {
     what: describeDisk(problem),
     why: t`Anything written there now would be hidden when the disk returns.`,
@@ -47,7 +51,7 @@ export function describeMissingDisk(cluster: ClusterView, problem: DiskProblem, 
       ...adviseMount(problem),
       t`Then run:`,
       cluster.command,
-      ...adviseWithoutDisk(cluster, problem, affected),
+      ...adviseWithoutDisk(cluster, problem, membersWithoutData),
       ...adviseDroppingGuard(cluster, problem),
     ],
   });
@@ -62,22 +66,24 @@ export function adviseMount({ views, points }: DiskProblem): string[] {
   ];
 }
 
-function adviseWithoutDisk(cluster: ClusterView, problem: DiskProblem, affected: number): string[] {
+function adviseWithoutDisk(cluster: ClusterView, problem: DiskProblem, membersWithoutData: number): string[] {
   const edit = `etcd-wizard profile edit ${cluster.profileArg}`;
   if (problem.contents === 'data-elsewhere')
     return [t`Or leave the data where it is, and undo the change of ${formatList(problem.fields)}:`, edit];
-  const recovery = listRecoveryCommands(cluster, problem.views, affected);
+  const recovery = listRecoveryCommands(cluster, problem.views, membersWithoutData);
+  // Without `fields`, the profile already has folders elsewhere.
   if (problem.fields.length === 0) return [t`If the disk is lost:`, ...recovery];
   return [t`If the disk is lost, set ${describeNewFolder(cluster, problem)}:`, edit, ...recovery];
 }
 
 /** A replay never gives a member that had data an empty folder, so the advice names the operation that does. */
-function listRecoveryCommands(cluster: ClusterView, views: readonly HostView[], affected: number): string[] {
+function listRecoveryCommands(cluster: ClusterView, views: readonly HostView[], membersWithoutData: number): string[] {
   const { input, profileArg, state, command } = cluster;
+  // A `newcomer` gets new data from this run anyway, so the same command is enough.
   if (state === 'new' || views.some(({ newcomer }) => newcomer)) return [command];
   const total = input.profile.hosts.length;
-  if (affected === total) return [`etcd-wizard snapshot restore ${profileArg} FILE`];
-  if (total - affected < getQuorum(total)) return [`etcd-wizard rescue ${profileArg}`];
+  if (membersWithoutData === total) return [`etcd-wizard snapshot restore ${profileArg} FILE`];
+  if (total - membersWithoutData < getQuorum(total)) return [`etcd-wizard rescue ${profileArg}`];
   return views.map(({ name }) => `etcd-wizard member replace ${profileArg} ${name}`);
 }
 
@@ -102,14 +108,16 @@ function describeNewFolder({ input: { profile } }: ClusterView, { views, points,
       ? formatList(fields.map((field) => `etcd.${field}`))
       : formatList(fields) + t` (under hosts, for ${formatList(views)})`;
   const advice = t`${settings} to a folder outside ${formatList(points)}`;
-  if (fields.join() !== 'dataDir') return advice;
+  const isOnlyDataDir = fields.join() === 'dataDir';
+  if (!isOnlyDataDir) return advice;
   const defaultFolder = `/var/lib/etcd/${profile.name}`;
-  // If the profile already has the usual folder, that is a link to the disk.
+  // The default folder is no use as an example if it lies on the disk. If the profile has it, it is a link to the disk.
   const isOnDisk =
     views.some(({ layout }) => layout.dataDir === defaultFolder) || points.some((each) => isBelow(defaultFolder, each));
   return t`${advice}, such as ${isOnDisk ? `/srv/etcd/${profile.name}` : defaultFolder}`;
 }
 
+/** For a member whose data was written below the mount point while the disk was not mounted. */
 export function describeMisplacedData(cluster: ClusterView, problem: DiskProblem): PreflightFinding {
   const { views, points, contents } = problem;
   // An operation that gives these hosts new data takes the new folder itself. Otherwise the plan shows how to move the data.
@@ -128,15 +136,19 @@ export function describeMisplacedData(cluster: ClusterView, problem: DiskProblem
   return stop(DISK_MISSING, views, text);
 }
 
+/** For an uninstall, which cannot remove the data on a disk that is not mounted. */
 export const describeLeftDisk = (problem: DiskProblem): PreflightFinding =>
   warn(DISK_MISSING, problem.views, {
     what: describeDisk(problem),
     why: t`The data on that disk stays there.`,
   });
 
-/** A service that does not wait for its mounted disk was set up without it, so the data may lie hidden below the mount point. */
-export function adviseUnmount({ profileArg }: ClusterView, lost: readonly HostView[]): string[] {
-  const commands = lost.flatMap((view) => {
+/**
+ * Advice for members whose data seems to be gone. If a service does not wait for its mounted disk, it was set up
+ * without that disk, so the data may lie hidden below the mount point.
+ */
+export function adviseUnmount({ profileArg }: ClusterView, hostsWithoutData: readonly HostView[]): string[] {
+  const commands = hostsWithoutData.flatMap((view) => {
     const { isOurs, disks, host, facts } = view;
     const unguarded = disks.filter((disk) => isOurs && isDataDisk(disk) && !listGuardedDisks(view).includes(disk));
     const unmounts = unguarded.map((disk) => quoteAll(['umount', disk]));

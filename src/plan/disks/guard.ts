@@ -22,7 +22,7 @@ import {
 
 function findProblem(cluster: ClusterView, view: HostView): DiskProblem | undefined {
   const missing = findMissingDisks(cluster, view);
-  if (missing.length === 0) return findLostSource(view);
+  if (missing.length === 0) return findMissingFormerDisk(view);
   return {
     views: [view],
     points: unique(missing.map(({ point }) => point)),
@@ -32,10 +32,12 @@ function findProblem(cluster: ClusterView, view: HostView): DiskProblem | undefi
 }
 
 function classifyContents(view: HostView, missing: readonly MissingDisk[]): DiskProblem['contents'] {
+  // `isOurs`: the host has this cluster's configuration or certificates.
   const { isOurs, process, facts, layout } = view;
   if (isOurs && listFormerFolders(view).length > 0) return 'data-elsewhere';
   // The data counts even if the operation would replace it: the user may yet decline, and a rescue needs it.
-  if (!hasLog(view) || missing.some(({ hasFiles }) => !hasFiles)) return 'no-data';
+  if (!hasWal(view) || missing.some(({ hasFiles }) => !hasFiles)) return 'no-data';
+  // The member's service waits for a guarded disk, so it never starts with the files below the bare mount point.
   const guarded = listGuardedDisks(view);
   if (missing.some(({ point }) => guarded.includes(point))) return 'old-copy';
   if (process === undefined) return 'stopped-data';
@@ -43,18 +45,19 @@ function classifyContents(view: HostView, missing: readonly MissingDisk[]): Disk
   return facts.dataDirs[layout.dataDir]?.notUsedBy?.includes(process.pid) ? 'old-copy' : 'running-data';
 }
 
-const hasLog = ({ facts, layout }: HostView): boolean =>
+const hasWal = ({ facts, layout }: HostView): boolean =>
   facts.dataDirs[layout.walDir ?? layout.dataDir]?.hasWal === true;
 
 /** The profile has a new folder, but the data to move there is on a missing disk. A new member needs none of it. */
-function findLostSource(view: HostView): DiskProblem | undefined {
+function findMissingFormerDisk(view: HostView): DiskProblem | undefined {
   // Data on a mounted disk may be the same disk at a new mount point.
-  if (!view.isOurs || (hasLog(view) && view.disks.some(isDataDisk))) return undefined;
+  if (!view.isOurs || (hasWal(view) && view.disks.some(isDataDisk))) return undefined;
   const guarded = listGuardedDisks(view);
   const points = listMissingFormerDisks(view).filter((point) => guarded.includes(point));
   return points.length > 0 ? { views: [view], points, fields: [], contents: 'no-data' } : undefined;
 }
 
+/** Hosts with the same problem are merged into one entry. */
 export function listDiskProblems(cluster: ClusterView): DiskProblem[] {
   const problems = cluster.hosts.flatMap((view) => findProblem(cluster, view) ?? []);
   const groups = groupBy(problems, ({ points, fields, contents }) => `${points} ${fields} ${contents}`);
@@ -91,6 +94,7 @@ export function guardDataDisks(cluster: ClusterView, plan: Plan): Plan {
   const isStopped = plan.findings.some(isStop);
   const diskFindings = checkDataDisks(cluster);
   const stops = diskFindings.filter(isStop);
+  // A missing disk does not block a plan that changes no host and is otherwise fine.
   if (stops.length === 0 || !(changesHosts || isStopped)) {
     const warnings = diskFindings.map((finding) => ({ ...finding, severity: 'warn' as const }));
     return { ...plan, findings: [...plan.findings, ...warnings] };
@@ -98,6 +102,7 @@ export function guardDataDisks(cluster: ClusterView, plan: Plan): Plan {
   // The other findings about these hosts describe the empty mount point, and would advise to replace the data.
   const blockedHosts = stops.flatMap((finding) => finding.hosts);
   const otherFindings = plan.findings.filter((finding) => !finding.hosts.some((name) => blockedHosts.includes(name)));
+  // A blocked plan has no later steps, and waits for no certificates.
   const { unfinished: _unfinished, waiting: _waiting, ...rest } = plan;
   return { ...rest, findings: [...diskFindings, ...otherFindings], actions: [] };
 }

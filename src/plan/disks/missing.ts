@@ -10,6 +10,7 @@ import type { ClusterView, HostView } from '../view.ts';
 
 /** The disks without which the member's present unit, service script or manifest does not start it. */
 export function listGuardedDisks({ facts: { files }, layout }: HostView): string[] {
+  // A stopped static pod has its manifest in `waitingFile`, outside the kubelet's folder.
   const file = files[layout.unitFile ?? layout.confFile] ?? files[layout.waitingFile ?? ''];
   return readDisks(file?.content ?? '');
 }
@@ -33,13 +34,14 @@ export interface MissingDisk {
 
 export function findMissingDisks({ input }: ClusterView, view: HostView): MissingDisk[] {
   const { facts, layout, host } = view;
+  // An embedded cluster is a local sandbox without data disks.
   if (input.embedded) return [];
   return listDataFolders(layout).flatMap((folder) => {
     const contents = facts.dataDirs[folder];
     // An unreadable folder is skipped: the advice depends on what it holds, and another check asks for access to it.
     if (contents?.unreadable) return [];
     const hasFiles = contents?.exists === true && !contents.empty;
-    // If only the record names the disk, the user has moved the data off it on purpose.
+    // If the folder has files, a disk that only an earlier run recorded is ignored: the user has moved the data off it.
     const recorded = hasFiles ? [] : listRecordedDisks(input, host.address);
     const realPath = facts.mounts.find(({ path }) => path === folder)?.realPath ?? folder;
     const points = listMissingDisks(facts, [realPath], [...listGuardedDisks(view), ...recorded]);
