@@ -1,5 +1,6 @@
 /**
- * Finds an etcd for this machine: installed, downloaded before, from the distribution without root, or from the release archive.
+ * Finds an etcd binary for this computer. It prefers an installed one, then one in the cache. Otherwise it downloads
+ * the distribution's package, which it unpacks without root, or etcd's release archive.
  */
 
 import { execFile } from 'node:child_process';
@@ -29,7 +30,7 @@ export interface FindOptions {
   cacheDir: string;
   emit: Emit;
   signal: AbortSignal;
-  /** For PATH; by default this process's. */
+  /** The environment whose PATH is searched; by default that of this process. */
   environment?: Readonly<Record<string, string | undefined>>;
   /** Folders searched in addition to PATH, which often lacks those of daemons. */
   folders?: readonly string[];
@@ -60,13 +61,15 @@ export async function findEtcd(options: FindOptions): Promise<FoundEtcd> {
 
   const cacheFolder = join(cacheDir, 'etcd');
   const cachedNames = await readdir(cacheFolder).catch(() => []);
+  // Hidden folders are unfinished downloads.
   const cached = await findFirstUsable(
     cachedNames.filter((name) => !name.startsWith('.')).map((name) => join(cacheFolder, name, 'etcd')),
   );
   if (cached) return { ...cached, source: 'cache' };
 
   const failures: string[] = [];
-  for (const source of options.sources ?? (process.platform === 'linux' ? ['distribution', 'archive'] : ['archive'])) {
+  const sources = options.sources ?? (process.platform === 'linux' ? ['distribution', 'archive'] : ['archive']);
+  for (const source of sources) {
     try {
       return { ...(await downloadToCache(cacheFolder, source, options)), source };
     } catch (thrown) {
@@ -129,7 +132,7 @@ async function findFirstUsable(candidates: readonly string[]): Promise<{ path: s
 
 /** The version that a binary reports; undefined if it does not run here, is not etcd or is too old. */
 function readVersion(path: string): Promise<string | undefined> {
-  // Without this, etcd does not even print its version on unsupported processors.
+  // Without ETCD_UNSUPPORTED_ARCH, etcd does not even print its version on unsupported processors.
   const env = { ...buildChildEnvironment(), ETCD_UNSUPPORTED_ARCH: process.arch };
   return new Promise((resolve) => {
     execFile(path, ['--version'], { env, timeout: 10_000, maxBuffer: 1 << 16 }, (error, stdout) => {

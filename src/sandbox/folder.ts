@@ -1,4 +1,7 @@
-/** The folder of one `try`. It is removed after the run; the next run removes those of crashed runs. */
+/**
+ * The temporary folder of one run of `try`, the command that starts a sandbox cluster. It is removed after the run; the
+ * next run removes the folders of crashed runs.
+ */
 
 import { randomBytes } from 'node:crypto';
 import { lstat, readdir, readFile, rm } from 'node:fs/promises';
@@ -26,7 +29,8 @@ export async function createRunFolder(cacheDir: string): Promise<RunFolder> {
 }
 
 /**
- * Removes the folders of runs whose process has ended. Only own folders, recognized by name, owner and the file inside.
+ * Removes the folders of runs whose process has ended. A folder counts as a run's only if it has the
+ * prefix, belongs to this user and contains the owner file.
  * @returns the removed folders
  */
 export async function removeStaleFolders(cacheDir: string): Promise<string[]> {
@@ -49,12 +53,15 @@ async function isStale(path: string): Promise<boolean> {
   const owner = await readFile(join(path, OWNER_FILE), 'utf8').catch(() => undefined);
   const [, pid, recordedStart] = /^(\d+) (\S+)\n$/.exec(owner ?? '') ?? [];
   if (pid === undefined) return false;
-  return !isAlive(Number(pid)) || (recordedStart !== '-' && (await readStartTime(Number(pid))) !== recordedStart);
+  const hasStartTime = recordedStart !== '-';
+  // A different start time means that another process has reused the pid.
+  return !isAlive(Number(pid)) || (hasStartTime && (await readStartTime(Number(pid))) !== recordedStart);
 }
 
 /** Field 22 of /proc/PID/stat (proc(5)): start time in clock ticks after boot; undefined where there is no /proc. */
 async function readStartTime(pid: number): Promise<string | undefined> {
   const stat = await readFile(`/proc/${pid}/stat`, 'utf8').catch(() => undefined);
-  // The second field is the command's name in parentheses and may contain spaces.
+  // The second field is the command's name in parentheses and may contain spaces. The text after ") " starts with
+  // field 3, so field 22 has index 19.
   return stat?.slice(stat.lastIndexOf(')') + 2).split(' ')[19];
 }

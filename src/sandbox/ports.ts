@@ -1,6 +1,6 @@
 /**
- * Finds free loopback ports for the members of `try`. Each process reserves its own blocks of ports, so that parallel
- * runs do not collide.
+ * Finds free loopback ports for the sandbox cluster of the `try` command. Each process reserves its own blocks of
+ * ports, so that parallel runs do not collide.
  */
 
 import { createServer, type Server } from 'node:net';
@@ -12,6 +12,7 @@ const RANGE = { from: 20_000, to: 32_700 } as const;
 const BLOCK_SIZE = 50;
 const BLOCK_COUNT = (RANGE.to - RANGE.from) / BLOCK_SIZE;
 
+/** Starts at a number that depends on the pid, so that parallel processes try different blocks first. */
 let currentBlock = process.pid % BLOCK_COUNT;
 /** The ports of this process's latest block that it has not tried yet. */
 let untriedPorts: number[] = [];
@@ -34,8 +35,8 @@ export const findFreePorts = (count: number): Promise<number[]> =>
   });
 
 /**
- * A port looks free until etcd has started, and whenever it is stopped. So a process reserves a block of ports by listening on the
- * first one until it exits.
+ * Reserves a block of ports by listening on its first port until this process exits. Testing each port would not be
+ * enough: a member's port looks free to other processes whenever that member is not running.
  * @returns the block's other ports; none if all blocks are taken
  */
 async function reserveBlock(): Promise<number[]> {

@@ -1,4 +1,4 @@
-/** Finds running clusters of `try` on this machine by their endpoints. */
+/** Finds a sandbox cluster that the `try` command runs on this computer, by its endpoints. */
 import { readdir, readFile } from 'node:fs/promises';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
@@ -14,7 +14,7 @@ export interface RunningMember {
 
 /**
  * @param cacheDir the wizard's cache folder, which holds the runs
- * @param endpoints one on loopback is enough, because a fault may have moved the others
+ * @param endpoints one matching loopback port is enough, because an injected fault may have changed the others
  * @returns all members of that run; empty if no run has such an endpoint
  */
 export async function findRunningMembers(cacheDir: string, endpoints: readonly string[]): Promise<RunningMember[]> {

@@ -18,13 +18,19 @@ import type { Transport } from '../hosts/transport.ts';
 import { ARGUMENTS_FILE, LOG_FILE } from '../runtimes/embedded.ts';
 import type { Embedded } from '../runtimes/layout.ts';
 import { readIfExists } from '../state/files.ts';
-import WATCHED from './supervise.sh';
+import SUPERVISE_SCRIPT from './supervise.sh';
 
-/** etcd logs this when it has joined a quorum, which Type=notify reports to systemd. 3.4 with zap has only the second text. */
+/**
+ * etcd logs one of these texts when it has joined a quorum, the moment at which systemd would count it as started. etcd
+ * 3.4 with the zap logger has only the second text.
+ */
 const READY_LINE = /ready to serve client requests|serving client traffic/;
 const MAX_LINES = 500;
 const MAX_LINE_LENGTH = 4000;
-/** Bytes per start: a member that is refused twenty times a second must not fill the disk. */
+/**
+ * Limit of the log file, in bytes per start: a member that logs twenty refused connections a second must not fill the
+ * disk.
+ */
 const MAX_LOG_FILE = 32 * 1024 * 1024;
 
 interface MemberProcess {
@@ -35,6 +41,7 @@ interface MemberProcess {
   stopping: boolean;
 }
 
+/** All members run on this computer, so `host` is a member's name, which is also the name of its folder. */
 export class EmbeddedService implements ServiceControl {
   readonly #embedded: Embedded;
   readonly #processes = new Map<string, MemberProcess>();
@@ -96,7 +103,7 @@ export class EmbeddedService implements ServiceControl {
 
   #spawn(host: string, folder: string, settings: Record<string, string>, args: readonly string[]): MemberProcess {
     // A session of its own: Ctrl-C reaches only this program, which then stops its members in order.
-    const child = spawn('sh', ['-c', WATCHED, 'sh', this.#embedded.etcdPath, ...args], {
+    const child = spawn('sh', ['-c', SUPERVISE_SCRIPT, 'sh', this.#embedded.etcdPath, ...args], {
       env: { ...buildChildEnvironment(), ...settings },
       cwd: folder,
       stdio: ['pipe', 'pipe', 'pipe'],
@@ -138,6 +145,7 @@ export class EmbeddedService implements ServiceControl {
     member.stopping = true;
     const { child } = member;
     const closed = once(child, 'close');
+    // Closing standard input makes supervise.sh stop etcd.
     child.stdin?.end();
     const timer = setTimeout(() => killGroup(child), timeoutMs);
     await closed;
@@ -159,7 +167,7 @@ function killGroup({ pid }: ChildProcess): void {
   try {
     process.kill(-pid, 'SIGKILL');
   } catch (error) {
-    // It has just ended.
+    // ESRCH: the group has just ended by itself.
     if ((error as NodeJS.ErrnoException).code !== 'ESRCH') throw error;
   }
 }

@@ -8,7 +8,7 @@ import { issueCrl } from './certificates.ts';
 import type { FaultTable } from './fault.ts';
 import type { FaultInjector } from './fault-injector.ts';
 
-/** Enables etcd's authentication, with the user root and a user without a role. */
+/** Enables etcd's authentication, with two users: root, and "reader", which has no role. */
 async function enableAuthentication(cluster: FaultInjector): Promise<void> {
   for (const name of ['root', 'reader']) await cluster.callGateway('/v3/auth/user/add', { name, password: 'try' });
   await cluster.callGateway('/v3/auth/role/add', { name: 'root' });
@@ -18,6 +18,7 @@ async function enableAuthentication(cluster: FaultInjector): Promise<void> {
 
 const REVOKED_SERIAL = Buffer.from('4142434445464748', 'hex');
 
+/** The sandbox has three members. `target` is m3, which gets the fault, and `first` is m1. */
 export const ACCESS_FAULTS: FaultTable = {
   'auth-no-user': {
     description: t`etcd authentication is enabled, and the client certificate does not match any user.`,

@@ -16,10 +16,14 @@ import { type CertificatePair, type FaultInjector, replaceFile } from './fault-i
 
 /** An address that is never in use here (RFC 5737). */
 const UNUSED_ADDRESS = '192.0.2.9';
+/** Validity periods, in days from now. */
 const EXPIRED = { from: -400, until: -3 };
 const FUTURE = { from: 30, until: 400 };
 
-/** Issues a certificate from a CA that nothing trusts. @param hasSameName that CA has the same name as the cluster's */
+/**
+ * Issues a certificate from a CA that nothing trusts. With `hasSameName`, that CA copies the name of one of the
+ * cluster's CAs: `anchor` selects the client CA or the peer CA.
+ */
 const byOtherCa =
   (anchor: Anchor, hasSameName: boolean, shape: CertificateShape = {}) =>
   async ({ ca }: FaultInjector): Promise<CertificatePair> => {
@@ -27,11 +31,11 @@ const byOtherCa =
     return issueCertificate({ ...shape, issuer: await issueCa({ commonName: 'Some other CA', subject }) });
   };
 
-/** Issues a certificate from a second CA, which is added to the client's CA file. @param shape of that CA */
+/** Issues a certificate from a second CA, which is added to the client's CA file. */
 const byTrustedCa =
-  (shape: CertificateShape, leafShape: CertificateShape = {}) =>
+  (caShape: CertificateShape, leafShape: CertificateShape = {}) =>
   async ({ ca, clientFiles }: FaultInjector): Promise<CertificatePair> => {
-    const secondCa = await issueCa({ commonName: 'Second CA', ...shape });
+    const secondCa = await issueCa({ commonName: 'Second CA', ...caShape });
     await replaceFile(clientFiles.ca, `${ca.client.pem}${secondCa.pem}`);
     return issueCertificate({ issuer: secondCa, ...leafShape });
   };
@@ -42,7 +46,10 @@ const withChain = ({ pem, keyPem }: IssuedCertificate, intermediate: Signer): Ce
   keyPem,
 });
 
-/** Members and the client get new certificates, and trust another CA. @param roles of the members' certificates */
+/**
+ * Makes the members and the client trust `root`, and gives them new certificates. `roles` says which of each member's
+ * certificates are replaced.
+ */
 async function replaceAllCertificates(
   cluster: FaultInjector,
   roles: readonly ('server' | 'peer')[],
@@ -62,7 +69,10 @@ async function replaceAllCertificates(
   await cluster.restart(...members);
 }
 
-/** Certificates for clients and servers come from an intermediate CA. @param omitsIntermediate selects those that lack it in their chain */
+/**
+ * Reissues the client and server certificates from an intermediate CA. `omitsIntermediate` selects the certificates
+ * whose chain lacks that CA.
+ */
 export async function addIntermediate(
   cluster: FaultInjector,
   omitsIntermediate: (commonName: string, role: LeafRole) => boolean,
@@ -75,6 +85,7 @@ export async function addIntermediate(
   });
 }
 
+/** `server` and `peer` replace a certificate of the `target`, the member m3. `client` replaces the client's. */
 export const CERTIFICATE_FAULTS: FaultTable = {
   'server-san-missing': {
     description: t`m3’s server certificate is for an address that m3 does not have.`,

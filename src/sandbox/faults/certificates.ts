@@ -27,9 +27,9 @@ import { computeKeyIdentifier, exportPrivateKey, exportPublicKey } from '../../p
 import { OID } from '../../pki/oids.ts';
 import { toPem } from '../../pki/pem.ts';
 
-const DAY = 86_400_000;
+const DAY_MS = 86_400_000;
 
-/** A certificate and key that sign others, whether they are allowed to or not. */
+/** A certificate and key that are used to sign other certificates, even if the certificate is not a CA. */
 export interface Signer {
   pem: string;
   key: KeyObject;
@@ -37,6 +37,7 @@ export interface Signer {
   subject: Buffer;
 }
 
+/** The properties of a certificate to issue. */
 export interface CertificateShape {
   commonName?: string;
   /** DER of a name, to copy another one byte for byte. */
@@ -50,9 +51,11 @@ export interface CertificateShape {
   until?: number;
   /** By default self-signed. */
   issuer?: Signer;
+  /** Makes it a CA certificate, which ignores `dns`, `ips` and `usages`. */
   ca?: boolean;
-  /** Needs an issuer with an RSA key. */
+  /** Signs with SHA-1, which needs an issuer with an RSA key. */
   sha1?: boolean;
+  /** Generates an RSA key instead of an EC key on `curve`. */
   rsa?: boolean;
   curve?: string;
   extensions?: readonly Extension[];
@@ -79,8 +82,8 @@ export async function issueCertificate(shape: CertificateShape = {}): Promise<Is
     {
       issuer: issuer?.subject ?? subject,
       subject,
-      notBefore: now + (shape.from ?? -1) * DAY,
-      notAfter: now + (shape.until ?? 365) * DAY,
+      notBefore: now + (shape.from ?? -1) * DAY_MS,
+      notAfter: now + (shape.until ?? 365) * DAY_MS,
       publicKey,
       extensions: [
         basicConstraints(ca),
@@ -113,12 +116,12 @@ export function issueCrl(issuer: Signer, serials: readonly Uint8Array[]): Buffer
   const now = Date.now();
   const algorithm = () => sequence(objectId(OID.ecdsaWithSha256));
   const list = sequence(
-    integer(1),
+    integer(1), // version 2
     algorithm(),
     rawSequence(issuer.subject),
-    time(now - DAY),
-    time(now + DAY),
-    sequence(...serials.map((serial) => sequence(bigInteger(serial), time(now - DAY)))),
+    time(now - DAY_MS), // thisUpdate
+    time(now + DAY_MS), // nextUpdate
+    sequence(...serials.map((serial) => sequence(bigInteger(serial), time(now - DAY_MS)))),
   );
   return toDer(sequence(list, algorithm(), bitString(sign('sha256', toDer(list), issuer.key))));
 }
@@ -127,6 +130,7 @@ export function issueCrl(issuer: Signer, serials: readonly Uint8Array[]): Buffer
 export const buildNameConstraint = (domain: string): Extension => ({
   id: OID.nameConstraints,
   critical: true,
+  // Tag 0 is permittedSubtrees, and tag 2 is dNSName.
   value: toDer(sequence(tagged(0, sequence(taggedBytes(2, Buffer.from(domain, 'latin1')))))),
 });
 

@@ -16,6 +16,7 @@ async function getTargetId(cluster: FaultInjector): Promise<string | undefined> 
   return members.find(({ name }) => name === cluster.target.name)?.ID;
 }
 
+/** The `target` is m3, the last of the sandbox's three members. `settings` and `flags` apply to it. */
 export const CLUSTER_FAULTS: FaultTable = {
   'cluster-id-mismatch': {
     description: t`m3 has the data directory of another cluster.`,
@@ -25,6 +26,7 @@ export const CLUSTER_FAULTS: FaultTable = {
         'initial-cluster': `${target.name}=${target.peerUrl}`,
         'initial-cluster-token': 'another',
       };
+      // m3 runs once as a cluster of its own, which writes another cluster ID into its data directory.
       await emptyFolder(target.dataDir);
       await cluster.changeSettings(target, singleMemberSettings);
       await cluster.restart(target);
@@ -144,6 +146,7 @@ export const CLUSTER_FAULTS: FaultTable = {
     async inject(cluster) {
       for (const member of cluster.members) await cluster.changeSettings(member, { 'quota-backend-bytes': '262144' });
       await cluster.restart(...cluster.members);
+      // Writes 100 kB at a time until etcd refuses a write. Eight of them are well over the quota of 256 KiB.
       const value = Buffer.alloc(100_000, 'x').toString('base64');
       let isFull = false;
       for (let index = 0; index < 8 && !isFull; index++)
@@ -165,7 +168,7 @@ export const CLUSTER_FAULTS: FaultTable = {
       const folder = join(target.dataDir, 'member/wal');
       const [first = ''] = (await readdir(folder)).filter((name) => name.endsWith('.wal')).sort();
       const file = await open(join(folder, first), 'r+');
-      // After the header, in the first records, so that etcd cannot read any record after it.
+      // Overwrites 64 bytes at offset 200: past the header, but so early that etcd cannot read the later records.
       await file.write(Buffer.alloc(64, 0xa5), 0, 64, 200);
       await file.close();
     },

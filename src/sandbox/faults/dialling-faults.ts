@@ -13,7 +13,7 @@ const requireEtcd35 = (version: string) =>
 
 const withoutTls = (url: string): string => url.replace('https', 'http');
 
-/** Moves the target to another port and lets another program accept its connections. */
+/** Moves the target (m3, the member that gets the fault) to another port, and puts a dummy listener on its old one. */
 async function replaceListener(cluster: FaultInjector, kind: 'client' | 'peer', how: 'silent' | 'closing') {
   const { target } = cluster;
   const [freePort] = await findFreePorts(1);
@@ -21,6 +21,7 @@ async function replaceListener(cluster: FaultInjector, kind: 'client' | 'peer', 
   await cluster.startListener(target[`${kind}Port`], how);
 }
 
+/** Removes the TLS settings of the client port: undefined deletes a setting. */
 const WITHOUT_TLS_FILES = {
   'cert-file': undefined,
   'key-file': undefined,

@@ -24,7 +24,9 @@ import { type ClusterState, readClientCredentials } from '../../state/cluster.ts
 import type { EmbeddedService } from '../supervisor.ts';
 import { type CertificateShape, type IssuedCertificate, issueCertificate, openSigner } from './certificates.ts';
 
-/** Milliseconds to wait for a member that may not start. Meanwhile the others notice the fault. */
+/**
+ * How long to wait for a member that the fault may keep from starting. Meanwhile the other members notice the fault.
+ */
 const START_TIMEOUT_MS = 1500;
 
 /** A member with the address and ports that it had when it was healthy. */
@@ -56,15 +58,19 @@ export interface SandboxCluster {
   state: ClusterState;
 }
 
-/** @param cluster healthy */
+/** Prepares the injection of a fault into a cluster that is still healthy. */
 export async function openFaultInjector(cluster: SandboxCluster): Promise<FaultInjector> {
   const { profile, state } = cluster;
   const { ca } = await state.read();
-  const open = async (anchor: Anchor) =>
+  const loadCa = async (anchor: Anchor) =>
     openSigner({ certificatePem: ca[anchor]?.certificatePem ?? '', keyPem: (await state.cas.key(anchor)) ?? '' });
   const credentials = await readClientCredentials(profile, state);
   if (credentials === undefined) throw new Error(t`the sandbox has no client certificate`);
-  const injector = new FaultInjector(cluster, { client: await open('client'), peer: await open('peer') }, credentials);
+  const injector = new FaultInjector(
+    cluster,
+    { client: await loadCa('client'), peer: await loadCa('peer') },
+    credentials,
+  );
   await injector.writeClientFiles();
   return injector;
 }
@@ -104,7 +110,7 @@ export class FaultInjector {
     this.dialOptions = { endpoints: this.members.map(({ clientUrl }) => clientUrl), cacert, ...pair };
   }
 
-  /** Of etcd: 3.4.23. */
+  /** etcd's version, such as 3.4.23. */
   get version(): string {
     return this.#cluster.embedded.etcdVersion;
   }
@@ -130,7 +136,7 @@ export class FaultInjector {
     await this.writePair(this.clientFiles, { pem: certPem, keyPem });
   }
 
-  /** @param anchor peers have a CA of their own */
+  /** Issues a certificate from the cluster's client CA or peer CA, as `anchor` says. */
   issue(anchor: Anchor, shape: CertificateShape): Promise<IssuedCertificate> {
     return issueCertificate({ issuer: this.ca[anchor], ...shape });
   }
@@ -140,13 +146,13 @@ export class FaultInjector {
     await replaceFile(key, keyPem);
   }
 
-  /** The client dials with this pair, both with the options on the command line and by the profile. */
+  /** Replaces the client's certificate and key in both places: in the state folder and in `clientFiles`. */
   async replaceClientPair(pair: CertificatePair): Promise<void> {
     await replaceFile(this.#cluster.state.clients.paths('root').cert, `${pair.keyPem}${pair.pem}`);
     await this.writePair(this.clientFiles, pair);
   }
 
-  /** Makes this the cluster's CA for clients and for the profile, including its key. */
+  /** Makes the client trust this CA instead of the cluster's, and stores the CA with its key in the state folder. */
   async replaceClusterCa({ pem, keyPem }: IssuedCertificate): Promise<void> {
     const { state } = this.#cluster;
     await replaceFile(this.clientFiles.ca, pem);
@@ -163,7 +169,7 @@ export class FaultInjector {
     await replaceFile(confFile, lines.join(''));
   }
 
-  /** Settings of the first member, which restarts with them. */
+  /** Changes settings of the first member, and restarts it. */
   async reconfigureFirst(changes: Settings): Promise<void> {
     await this.changeSettings(this.first, changes);
     await this.restart(this.first);
@@ -193,7 +199,10 @@ export class FaultInjector {
     await Promise.all(members.map(({ name }) => this.#cluster.service.stop({ host: name }, { timeoutMs: 2000 })));
   }
 
-  /** Accepts connections until the cluster stops: never answers, closes them, or answers with plain http. */
+  /**
+   * Occupies a port until `releaseResources`. The listener never answers, closes each connection, or answers in plain
+   * HTTP.
+   */
   async startListener(port: number, how: 'silent' | 'closing' | 'http'): Promise<void> {
     const sockets = new Set<Socket>();
     const server = createServer((socket) => {
@@ -220,7 +229,7 @@ export class FaultInjector {
       try {
         process.kill(pid, 'SIGCONT');
       } catch (error) {
-        // The doctor's fix has restarted it.
+        // ESRCH: the process is gone, because the doctor's fix has restarted the member.
         if ((error as NodeJS.ErrnoException).code !== 'ESRCH') throw error;
       }
     });

@@ -1,7 +1,7 @@
 /**
  * Defines a fault of `try --fault`, and injects it into the healthy sandbox cluster. A fault is a declaration of
  * changes, most of them to the "target", which is the last member (m3). It touches only the files, settings and
- * processes of that run's folder.
+ * processes of the sandbox.
  */
 
 import { readFile } from 'node:fs/promises';
@@ -35,9 +35,12 @@ export interface Change {
   /** Changes something while all members run. */
   inject?(cluster: FaultInjector): Promise<void>;
 
-  // The target is stopped for the following ones, so that it never reads half of a change.
+  // The target is stopped for the following fields, so that it never reads half of a change.
+  /** Replaces the target's server certificate or key. */
   server?: PairChange;
+  /** Replaces the target's peer certificate or key. */
   peer?: PairChange;
+  /** Changes to the target's environment file, by flag name. */
   settings?: Settings | ((cluster: FaultInjector) => Awaitable<Settings>);
   /** Flags for the target's command line, in addition to its settings. */
   flags?(cluster: FaultInjector): readonly string[];
@@ -60,11 +63,11 @@ export interface Fault extends Change {
   description: string;
   /** The reason why the fault is impossible here: another system, root, or a version of etcd without the feature. */
   findObstacle?(etcdVersion: string): string | undefined;
-  /** Seconds until etcd logs the fault, if longer than its start. */
+  /** Seconds to wait until etcd has logged the fault. Absent if the start of the member takes long enough. */
   settleSeconds?: number;
 }
 
-/** By id, in the order of the list. */
+/** Faults by id, in the order in which `try --fault list` shows them. */
 export type FaultTable = Readonly<Record<string, Omit<Fault, 'id'>>>;
 
 /** Makes the change, and restarts the members that have to load it. */
@@ -82,7 +85,8 @@ export async function injectFault(cluster: FaultInjector, fault: Change): Promis
   const isTargetChanged = [server, peer, settings, flags, files, change, isDataLost].some((each) => each !== undefined);
   const stoppedMembers = selectMembers(cluster, isNewCluster, isTargetChanged);
   await cluster.stop(...stoppedMembers);
-  for (const member of selectMembers(cluster, isNewCluster, isDataLost === true)) await emptyFolder(member.dataDir);
+  const membersLosingData = selectMembers(cluster, isNewCluster, isDataLost === true);
+  for (const member of membersLosingData) await emptyFolder(member.dataDir);
   const { certificates } = target;
   if (server)
     await cluster.writePair(certificates.server, await changePair(cluster, 'client', certificates.server, server));
@@ -107,6 +111,9 @@ function selectMembers({ members, target }: FaultInjector, isForAll: boolean, is
   return isForTarget ? [target] : [];
 }
 
+/**
+ * Returns the new certificate and key. `anchor` names the CA that signs: server certificates are from the client CA.
+ */
 async function changePair(
   cluster: FaultInjector,
   anchor: Anchor,
@@ -118,7 +125,7 @@ async function changePair(
   return { ...before, ...(await change(cluster, before)) };
 }
 
-/** The client dials the target at another place. */
+/** Replaces the client's last endpoint, which is the target's, with this host and port. */
 export const dialTargetAt = ({ dialOptions }: FaultInjector, host: string, port: number): Partial<DialOptions> => ({
   endpoints: [...dialOptions.endpoints.slice(0, -1), `https://${host}:${port}`],
 });

@@ -55,8 +55,8 @@ const CAUSE_BY_FAULT: Readonly<Record<string, string>> = {
 
 /** The id of the cause that the fault is an example of. */
 export function getCauseId({ id }: Pick<Fault, 'id'>): string {
-  const name = id.replace(/:.*/, '');
-  return CAUSE_BY_FAULT[name] ?? name;
+  const idWithoutVariant = id.replace(/:.*/, '');
+  return CAUSE_BY_FAULT[idWithoutVariant] ?? idWithoutVariant;
 }
 
 /** @throws WizardError `usage` for an unknown id, with similar ones */

@@ -1,4 +1,7 @@
-/** The faults that the app offers: common on real hosts, possible on every system, and repaired by the doctor's fix. */
+/**
+ * The faults that the full-screen app can inject into a sandbox cluster, so that the user can practice diagnosing them.
+ * Each is common on real hosts, possible on every system, and repaired by the doctor's fix.
+ */
 
 import { t } from '../../base/language.ts';
 

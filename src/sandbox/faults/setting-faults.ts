@@ -6,6 +6,7 @@
 import { t } from '../../base/language.ts';
 import { type FaultTable, refuseRoot } from './fault.ts';
 
+/** `settings` and `flags` apply to the `target`, the member m3. An undefined value deletes a setting. */
 export const SETTING_FAULTS: FaultTable = {
   'port-in-use': {
     description: t`Another process took m3’s client port before m3 restarted.`,
@@ -13,7 +14,7 @@ export const SETTING_FAULTS: FaultTable = {
   },
   'address-not-local': {
     description: t`m3 is set to listen on an address that this computer does not have.`,
-    // Never in use here (RFC 5737).
+    // 192.0.2.9 is reserved for documentation (RFC 5737), so no interface has it.
     settings: ({ target }) => ({ 'listen-client-urls': `https://192.0.2.9:${target.clientPort}` }),
   },
   'port-privileged': {
