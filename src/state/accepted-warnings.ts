@@ -3,7 +3,7 @@
 import type { PreflightFinding } from '../plan/finding.ts';
 import { readJson, writeJson } from './files.ts';
 
-const isTexts = (value: unknown): value is string[] =>
+const isStringArray = (value: unknown): value is string[] =>
   Array.isArray(value) && value.every((each) => typeof each === 'string');
 
 /** A warning that says something else, or is about another host, is a new one. */
@@ -23,13 +23,13 @@ export class AcceptedWarnings {
   }
 
   /**
-   * Sets `isAccepted` on the plan's warnings that the user has accepted before. Warnings of a loss, or of a setting
-   * that stays out of effect, are always shown again.
+   * Sets `isAccepted` on the plan's warnings that the user has accepted before. Two kinds are always shown again: that
+   * the run destroys something (`isLoss`), and that a setting of the profile will not take effect (`isUnmet`).
    */
   async mark<Plan extends { findings: PreflightFinding[] }>(plan: Plan): Promise<Plan> {
-    const known = new Set(await this.#read());
+    const acceptedKeys = new Set(await this.#read());
     const findings = plan.findings.map((each) =>
-      each.severity === 'warn' && !each.isLoss && !each.isUnmet && known.has(toKey(each))
+      each.severity === 'warn' && !each.isLoss && !each.isUnmet && acceptedKeys.has(toKey(each))
         ? { ...each, isAccepted: true as const }
         : each,
     );
@@ -38,6 +38,6 @@ export class AcceptedWarnings {
 
   /** Without a usable file all warnings are shown again. */
   async #read(): Promise<string[]> {
-    return (await readJson(this.#path, isTexts).catch(() => undefined)) ?? [];
+    return (await readJson(this.#path, isStringArray).catch(() => undefined)) ?? [];
   }
 }

@@ -20,6 +20,7 @@ const getPath = ({ folder }: ClusterState): string => join(folder, 'before-resta
 const isRecord = (value: unknown): value is BeforeRestart & { token?: unknown } =>
   isObject(value) && typeof value.clusterId === 'string' && typeof value.revision === 'number';
 
+/** The cluster's initial-cluster-token. */
 const readToken = async (state: ClusterState) => (await state.read()).resolved?.token;
 
 /**

@@ -2,8 +2,9 @@
  * Stores a cluster's CA certificates and keys in its state folder. An "anchor" says which port a CA is for: `client` or
  * `peer`.
  *
- * During a CA rotation, `rotation.json` says which CA signs and which are trusted, so each phase begins with one atomic
- * write. The new CAs get the usual file names when the rotation ends.
+ * A CA rotation replaces each CA (`from`) with a new one (`to`) in phases. The last phase, `removal`, stops trusting
+ * the old CAs. `rotation.json` says which CA signs and which are trusted, so each phase begins with one atomic write.
+ * The new CAs get the usual file names when the rotation ends.
  */
 
 import { mkdir, readdir, rename, rm } from 'node:fs/promises';
@@ -73,8 +74,8 @@ export class CaFiles {
   /**
    * Returns the PEM of the CAs that clients trust.
    *
-   * Guard: a client gets no peer CA, although members keep the old one while a single CA replaces both of theirs. Every
-   * export and every update of a client's files passes here.
+   * Guard: a client must never get the peer CA, although members still trust it while one shared CA replaces both of
+   * theirs. Every export and every update of a client's files relies on this method for that.
    */
   async readForClients(): Promise<string | undefined> {
     const rotation = await this.rotation();
@@ -82,14 +83,17 @@ export class CaFiles {
     return describeCa(await this.#withoutPeerCa(rotation), 'client')?.certificatePem;
   }
 
-  /** A rotation to a shared CA records the old peer CA after the old client CA. The peer CA's own file stays until the end. */
+  /**
+   * A rotation to one shared CA has only a `client` entry, whose `from` is the old client CA followed by the old peer
+   * CA. This cuts off the peer CA, which it recognizes by the peer CA's own file.
+   */
   async #withoutPeerCa(rotation: Rotation): Promise<Rotation> {
     const { client, peer } = rotation.cas;
     if (client === undefined || peer !== undefined) return rotation;
     const peerPem = joinPem([(await readIfExists(this.path('peer', 'certificate'))) ?? '']);
-    const both = client.from.certificatePem;
-    if (both === peerPem || !both.endsWith(peerPem)) return rotation;
-    const from = { ...client.from, certificatePem: both.slice(0, both.length - peerPem.length) };
+    const oldCasPem = client.from.certificatePem;
+    if (oldCasPem === peerPem || !oldCasPem.endsWith(peerPem)) return rotation;
+    const from = { ...client.from, certificatePem: oldCasPem.slice(0, oldCasPem.length - peerPem.length) };
     return { ...rotation, cas: { client: { ...client, from } } };
   }
 
@@ -105,8 +109,8 @@ export class CaFiles {
 
   async #readFormer(names: readonly string[]): Promise<string[]> {
     const entries = await readdir(this.#path(FORMER_FOLDER), { withFileTypes: true }).catch(() => []);
-    const changes = entries.flatMap((entry) => (entry.isDirectory() ? entry.name : [])).sort();
-    const files = changes.flatMap((change) => names.map((name) => join(change, name)));
+    const rotationFolders = entries.flatMap((entry) => (entry.isDirectory() ? entry.name : [])).sort();
+    const files = rotationFolders.flatMap((folder) => names.map((name) => join(folder, name)));
     const texts = await Promise.all(files.map((file) => readIfExists(this.#path(join(FORMER_FOLDER, file)))));
     return texts.filter((text) => text !== undefined);
   }
@@ -158,7 +162,10 @@ export class CaFiles {
     }
   }
 
-  /** Clients and hand-offs read the file of trusted CAs, which an interrupted phase change may have left outdated. */
+  /**
+   * Updates the CA certificate files to what the saved rotation phase trusts. Clients read those files, and an
+   * interrupted phase change may have left them outdated.
+   */
   async writeTrusted(): Promise<void> {
     const rotation = await this.stored();
     if (rotation === undefined) return;
@@ -166,7 +173,7 @@ export class CaFiles {
     for (const anchor of ANCHORS) {
       const pair = cas[anchor];
       if (pair === undefined) continue;
-      // The old CA first, which belongs to the key beside it.
+      // The old CA comes first, because the key file with the usual name is still its key.
       const trusted = rotation.phase === 'removal' ? [pair.to] : [pair.from, pair.to];
       const text = joinPem(trusted.map(({ certificatePem }) => certificatePem));
       const path = this.path(anchor, 'certificate');
@@ -195,6 +202,7 @@ export class CaFiles {
     await this.concludePhase();
   }
 
+  /** Creates the folder for this rotation's old CAs, and records there if they were stolen. */
   async #createFormerFolder(rotation: Rotation): Promise<string> {
     const former = getFormerFolder(rotation);
     await mkdir(this.#path(former), { recursive: true, mode: 0o700 });
@@ -205,19 +213,22 @@ export class CaFiles {
     return former;
   }
 
-  /** Moves one anchor's old CA into the folder `former`, and gives the new CA's files the usual names. */
+  /**
+   * Moves one anchor's old CA into the folder `former`, and gives the new CA's files the usual names. Without a `pair`,
+   * the anchor has no CA of its own afterwards.
+   */
   async #replace(anchor: Anchor, pair: Rotation['cas'][Anchor], former: string): Promise<void> {
     const { certificate, key } = CA_FILES[anchor];
-    const next = this.#path(getNextKeyFile(anchor));
+    const nextKeyPath = this.#path(getNextKeyFile(anchor));
     // A change that was interrupted before it was recorded may have left the key of a CA that does not exist.
-    if (pair?.to.keyFile === undefined) await rm(next, { force: true });
-    const hasNextKey = (await readIfExists(next)) !== undefined;
+    const hasNoNewKey = pair?.to.keyFile === undefined;
+    if (hasNoNewKey) await rm(nextKeyPath, { force: true });
+    const hasNextKey = (await readIfExists(nextKeyPath)) !== undefined;
     const oldCertificate = pair?.from.certificatePem ?? (await readIfExists(this.path(anchor, 'certificate')));
     if (oldCertificate) await writeAtomic(this.#path(join(former, certificate)), oldCertificate, 0o644);
     // If the new key already has the usual name, an earlier attempt has moved the old one.
-    if (hasNextKey || pair?.to.keyFile === undefined)
-      await moveIfExists(this.#path(key), this.#path(join(former, key)));
-    if (hasNextKey) await rename(next, this.#path(key));
+    if (hasNextKey || hasNoNewKey) await moveIfExists(this.#path(key), this.#path(join(former, key)));
+    if (hasNextKey) await rename(nextKeyPath, this.#path(key));
     if (pair?.to.chainPem === undefined) await rm(this.path(anchor, 'chain'), { force: true });
     else await writeAtomic(this.path(anchor, 'chain'), pair.to.chainPem, 0o644);
     if (pair === undefined) await rm(this.path(anchor, 'certificate'), { force: true });

@@ -13,11 +13,14 @@ interface Line {
   issuerKeyId?: string;
   /** Epoch milliseconds. */
   notAfter: number;
-  /** As in CertificateInfo; absent in lines of 0.1. */
+  /** As in CertificateInfo; absent in lines that etcd-wizard 0.1 wrote. */
   serial?: string;
   /** Where the copy went: "./root", "k3s on 10.0.40.1". Absent in the line that logs the issuing. */
   to?: string;
-  /** The `--host` of `handoff program`; absent for other copies, and in lines up to 1.6.0. */
+  /**
+   * The SSH login that the command `handoff program --host` installed the copy through. Absent for other copies, and in
+   * lines that etcd-wizard 1.6.0 or earlier wrote.
+   */
   login?: string;
 }
 
@@ -47,6 +50,7 @@ export class ClientLog {
       // The code that uses the certificate reports the error.
     }
     if (info === undefined) return;
+    // A certificate without a common name has the client's name as its organization.
     const {
       organization = '',
       commonName = organization,
@@ -75,14 +79,14 @@ export class ClientLog {
    * line break, so the text is also split where a record starts.
    */
   async read(): Promise<IssuedClient[]> {
-    const known = new Map<string, IssuedClient>();
+    const byFingerprint = new Map<string, IssuedClient>();
     for (const text of ((await readIfExists(this.#path)) ?? '').split(/\n|(?=\{"at":)/)) {
       const line = parseLine(text);
       if (line === undefined) continue;
       const { to, login, at, ...certificate } = line;
-      const entry = known.get(line.fingerprint) ?? { ...certificate, copies: [] };
+      const entry = byFingerprint.get(line.fingerprint) ?? { ...certificate, copies: [] };
       entry.serial ??= line.serial;
-      known.set(line.fingerprint, entry);
+      byFingerprint.set(line.fingerprint, entry);
       if (to === undefined) continue;
       // A copy to the same place replaces the earlier one.
       entry.copies = [
@@ -90,7 +94,7 @@ export class ClientLog {
         { to, ...(typeof login === 'string' && { login }), at },
       ];
     }
-    return [...known.values()];
+    return [...byFingerprint.values()];
   }
 }
 

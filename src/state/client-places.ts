@@ -1,8 +1,8 @@
 /**
  * Lists where this computer has put the files of clients, from the log of issued certificates.
  *
- * Guard, together with plan/client-places.ts: a client's folder comes from this record. Rotations, renewals,
- * revocations, a restore, the doctor and the app's forms all use it.
+ * A "place" is a folder on this computer, or a host. Rotations, renewals, revocations, a restore, the doctor and the
+ * app's forms all take a client's folder from this list (through plan/client-places.ts).
  */
 
 import { existsSync } from 'node:fs';
@@ -30,10 +30,13 @@ export async function findClientPlaces(log: readonly IssuedClient[]): Promise<Cl
   return places;
 }
 
-/** The log describes a host in the user's language, as in "k3s on 10.0.40.1". Early releases logged relative folders. */
+/**
+ * Whether a logged destination describes a host, as in "k3s on 10.0.40.1". The words are in the user's language, so it
+ * tests for a space and no slash. Any other text is a folder, which early releases logged as a relative path.
+ */
 const isOnHost = (to: string): boolean => to.includes(' ') && !/[/\\]/.test(to);
 
-/** A recorded folder may be gone, belong to the computer that a pack came from, or hold another cluster's files by now. */
+/** A recorded folder may be gone, be on the computer that the state was imported from, or hold other files by now. */
 async function hasIssuedCertificate(path: string, log: readonly IssuedClient[]): Promise<boolean> {
   const { inspectCertificates } = await import('../pki/certificate.ts');
   try {

@@ -6,13 +6,17 @@ import { readJson, writeJson } from './files.ts';
 
 const schema = z.array(
   z.object({
+    /** The client program, such as k3s. */
     kind: consumerKind,
     host: z.string(),
     /** Fingerprints in its CA file. */
     cas: z.array(z.string()),
     /** When that file last gained a CA, in epoch milliseconds. Removing one needs no restart. */
     gainedAt: z.number(),
-    /** `unknown`: the host's clock is too far off to tell. */
+    /**
+     * `current` or `stale`: the process started after or before `gainedAt`. `unknown`: the host's clock is too far off
+     * to tell.
+     */
     status: z.enum(['stopped', 'current', 'stale', 'unknown']),
     seenAt: z.number(),
   }),

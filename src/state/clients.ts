@@ -18,7 +18,7 @@ import { listFolder, prepareFolder, readIfExists, writeAtomic } from './files.ts
 const PROBE = '.rotation';
 const REVOKED = '.revoked';
 
-/** Stored like a client's password, so that exports with state include it. */
+/** The name under which k3s's token is stored like a client's password, so that an export of the state includes it. */
 export const K3S_TOKEN = 'k3s-token';
 
 export class ClientBundles {
@@ -27,7 +27,7 @@ export class ClientBundles {
   readonly #cas: CaFiles;
   readonly #log: ClientLog;
 
-  /** @param cluster its state folder */
+  /** @param cluster the path of the cluster's state folder */
   constructor(cluster: string, cas: CaFiles, log: ClientLog) {
     this.#cluster = cluster;
     this.#folder = join(cluster, 'clients');
@@ -37,7 +37,7 @@ export class ClientBundles {
 
   /** One file for key and certificate, so that the pair is switched as a pair. */
   async save({ spec, ...pair }: IssuedLeaf): Promise<void> {
-    // Copies of the previous certificate stay valid elsewhere, and versions up to 0.1.0 did not log it.
+    // The previous certificate is logged too: its copies stay valid, and etcd-wizard up to 0.1.0 did not log it.
     const before = await readIfExists(this.#path(spec.commonName));
     if (before !== undefined) await this.#log.add(before);
     await this.#log.add(pair.certificatePem);
@@ -45,8 +45,8 @@ export class ClientBundles {
   }
 
   /**
-   * Saves a test certificate from the rotation's other CA, the one that does not sign now. It shows which members
-   * accept that CA.
+   * Saves the "probe", a test certificate. During a CA rotation it comes from whichever of the old and new CAs does not
+   * sign now, and shows which members accept that CA.
    */
   async saveProbe({ keyPem, certificatePem }: Pick<IssuedLeaf, 'keyPem' | 'certificatePem'>): Promise<void> {
     await this.#write(PROBE, { keyPem, certificatePem });
@@ -105,7 +105,7 @@ export class ClientBundles {
     return { ca: this.#cas.path('client', 'certificate'), cert: both, key: both };
   }
 
-  /** Certificates by client. */
+  /** Certificates by client name. The internal bundles are left out. */
   async list(): Promise<Record<string, string>> {
     const files = (await listFolder(this.#folder)).map(({ name }) => name);
     const entries = await Promise.all(

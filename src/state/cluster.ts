@@ -1,6 +1,6 @@
 /**
- * What the controller keeps of one cluster, in `$XDG_STATE_HOME/etcd-wizard/CLUSTER/` (0700):
- * CA certificates and keys, public certificates of members, client bundles, the journal.
+ * What this computer keeps of one cluster, in `$XDG_STATE_HOME/etcd-wizard/CLUSTER/` (0700):
+ * CA certificates and keys, public certificates of members, clients' certificates and keys, and the journal of steps.
  */
 
 import { join } from 'node:path';
@@ -109,10 +109,11 @@ export class ClusterState {
       this.operations.read(),
     ]);
     const { certificates = [] } = this.revocation ?? {};
-    // 1.0.0 recorded a snapshot's entries unchecked.
+    // etcd-wizard 1.0.0 saved the revocations that it found in a snapshot without validating them.
     const recorded = record?.resolved?.revoked?.map(repairRevoked) ?? [];
     const added = certificates.filter(({ serial }) => recorded.every((each) => each.serial !== serial));
     const revoked = [...recorded, ...added];
+    // Optional fields are left out when they are empty.
     return {
       ...record,
       ...(revoked.length > 0 && { resolved: { ...record?.resolved, revoked } }),
@@ -143,6 +144,7 @@ export class ClusterState {
     await this.cas.save(anchor, ca);
   }
 
+  /** Saves the values that planning chose and later runs must reuse, such as the cluster token. */
   async saveResolved(resolved: Resolved): Promise<void> {
     await this.#update((record) => ({ ...record, resolved }));
   }
@@ -153,10 +155,10 @@ export class ClusterState {
   }
 
   /**
-   * After a successful verification.
+   * Records that the cluster passed its verification. "Adopted" members ran before this program managed them.
    * @param options.keepsAdopted adopted members may still run with their original configuration; otherwise all have
-   *   this cluster's, except those of a control plane
-   * @param options.caPlace of an external CA
+   *   this program's, except the members of a Kubernetes control plane
+   * @param options.caPlace where the profile locates the external CA, if there is one
    * @param options.isWhole false if members that are down were skipped
    */
   async markBootstrapped(
@@ -192,8 +194,8 @@ export class ClusterState {
   }
 
   /**
-   * Forgets the cluster after it was removed from all hosts. The CA, the client certificates and the withheld hosts
-   * stay for its successor.
+   * Forgets the cluster after it was removed from all hosts. The CA, the client certificates and the list of
+   * hosts that may be stolen (`withheld`) stay for the next cluster of this name.
    */
   async forgetCluster(): Promise<void> {
     await this.cas.conclude();
@@ -214,6 +216,7 @@ export class ClusterState {
     });
   }
 
+  /** Changes the list of members that a thief may have, to which this program must not log in. */
   async saveWithheld(change: (hosts: string[]) => string[]): Promise<void> {
     await this.#update(({ withheld = [], ...record }) => {
       const hosts = unique(change(withheld));
@@ -239,7 +242,7 @@ export class ClusterState {
     });
   }
 
-  /** The cluster passed its verification in the present phase of a rotation, if there is one. */
+  /** Records that the cluster passed its verification in the current phase of a CA rotation, if there is one. */
   async concludePhase(): Promise<void> {
     await this.cas.concludePhase();
     if ((await this.cas.rotation()) === undefined) await this.clients.deleteProbe();
@@ -310,7 +313,7 @@ export async function readClientCredentials(
   profile: Profile,
   state: ClusterState,
 ): Promise<Required<TlsCredentials> | undefined> {
-  // With authentication enabled, which restoring a snapshot may cause, root can always manage the cluster.
+  // root comes first: it can manage the cluster even if a restored snapshot has enabled etcd's authentication.
   const names = listClientsByRights(profile).map(({ commonName }) => commonName);
   for (const commonName of unique([...names.filter((name) => name === 'root'), ...names])) {
     const bundle = await state.clients.read(commonName);
@@ -321,7 +324,7 @@ export async function readClientCredentials(
 
 /**
  * Returns the credentials with which to query the members, and whether they may serve without TLS (`plain`). An adopted
- * cluster may do so, and have no CA yet, until its first replay ends.
+ * cluster may do so, and have no CA yet, until this program has first applied its profile.
  * @returns undefined if this machine has no client certificate that the members need
  */
 export async function readMemberAccess(

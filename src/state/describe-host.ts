@@ -22,12 +22,13 @@ export function describeHost(facts: HostFacts, at: number): HealthyHost {
     at,
     files: describeFiles(facts),
     unitFiles: unique(
-      Object.values(facts.services).flatMap(({ fragment = '' }) => fragment.split(' ').filter(Boolean)),
+      Object.values(facts.services).flatMap(({ fragment: unitPaths = '' }) => unitPaths.split(' ').filter(Boolean)),
     ),
     ...(running && { settings: describeSettings(running.settings) }),
     versions: Object.fromEntries(Object.entries(versions).flatMap(([name, value]) => (value ? [[name, value]] : []))),
     addresses: listLastingAddresses(facts),
     names: Object.fromEntries(Object.entries(resolves).map(([name, found]) => [name, found.toSorted()])),
+    // Converts the time from the host's clock to this computer's.
     ...(bootedAt !== undefined && { bootedAt: bootedAt - clock.skewMs }),
   });
 }
@@ -61,20 +62,21 @@ function findMember(facts: HostFacts): { etcd: EtcdProcess; settings: EffectiveS
 function describeFiles({ files, dataDirs }: HostFacts): HealthyHost['files'] {
   // etcd writes its data and its log all the time, and /run is empty after each boot.
   const volatile = ['/run', '/var/log/etcd', ...Object.keys(dataDirs)];
-  const found = Object.values(files)
+  const stableFiles = Object.values(files)
     .filter(({ kind }) => kind === 'file' || kind === 'folder')
     .filter(({ path }) => !volatile.some((folder) => path.startsWith(`${folder}/`)))
     .map((file) => [file.path, describeFile(file)] as const);
-  const folders = Object.values(dataDirs).flatMap(({ path, mode, owner = '', group = '' }) =>
+  const dataFolders = Object.values(dataDirs).flatMap(({ path, mode, owner = '', group = '' }) =>
     mode === undefined ? [] : [[path, { access: formatAccess({ mode, owner, group }) }] as const],
   );
-  return Object.fromEntries([...found, ...folders]);
+  return Object.fromEntries([...stableFiles, ...dataFolders]);
 }
 
 function describeFile(file: FileFact): FileRecord {
   const { kind, content, sha256, changedAt } = file;
   const access = formatAccess(file);
   if (kind === 'folder') return { access };
+  // The facts hold the content of public files only. A secret file gets its change time instead of a checksum.
   if (content !== undefined && sha256 !== undefined) return { access, sum: sha256.slice(0, SUM_DIGITS) };
   return { access, ...(changedAt !== undefined && { changedAt }) };
 }
@@ -82,7 +84,7 @@ function describeFile(file: FileFact): FileRecord {
 const formatAccess = ({ mode, owner, group }: Pick<FileFact, 'mode' | 'owner' | 'group'>): string =>
   `${mode.toString(8)} ${owner}:${group}`;
 
-/** Without loopback, link-local addresses, and those that IPv6 changes by itself. */
+/** Leaves out loopback and link-local addresses, and dynamic IPv6 addresses, which change by themselves. */
 const listLastingAddresses = ({ addresses }: HostFacts): string[] =>
   addresses
     .filter(

@@ -1,26 +1,30 @@
-/** What this computer last installed on the hosts of clients. It shows which copies are outdated without a login. */
+/**
+ * Records which certificates, CAs and endpoints this computer last installed for client programs on their hosts. The
+ * records show which installations are outdated without logging in to a host.
+ */
 import * as z from 'zod';
 import { hostOrIp, memberName } from '../profile/fields.ts';
 import { LOGIN_NAME } from '../profile/names.ts';
 import { consumerKind } from '../profile/schema.ts';
 import { readJson, writeJson } from './files.ts';
 
-const word = z.string().regex(/^[\x21-\x7e]{1,300}$/);
+const printableWord = z.string().regex(/^[\x21-\x7e]{1,300}$/);
 
 export const installedClients = z.array(
   z.object({
+    /** The client program, such as k3s. */
     kind: consumerKind,
     /** A member's name, or the address of another host. */
     host: z.union([memberName, hostOrIp]),
     /** The account that `handoff etcdctl --install --user` named. */
     user: z.string().regex(LOGIN_NAME).optional(),
     /** Absent if the program needs none. */
-    certificate: z.object({ client: word, fingerprint: word, notAfter: z.number() }).optional(),
+    certificate: z.object({ client: printableWord, fingerprint: printableWord, notAfter: z.number() }).optional(),
     /** Fingerprints of the trusted CAs, sorted. */
-    cas: z.array(word).optional(),
+    cas: z.array(printableWord).optional(),
     /** Absent if no installed file names them. */
-    endpoints: z.array(word).optional(),
-    /** Outlives the list of revocations, which forgets the certificates of an earlier CA. */
+    endpoints: z.array(printableWord).optional(),
+    /** The certificate was revoked. It is stored here because the list of revocations drops those of a replaced CA. */
     isRevoked: z.literal(true).optional(),
     /** The user has removed or replaced the files. */
     isGone: z.literal(true).optional(),
@@ -29,6 +33,7 @@ export const installedClients = z.array(
 
 export type InstalledClient = z.output<typeof installedClients>[number];
 
+/** Identifies an installation: one program, on one host, for one account. */
 type Place = Pick<InstalledClient, 'kind' | 'host' | 'user'>;
 
 export const isSamePlace = (one: Place, other: Place): boolean =>
@@ -51,8 +56,8 @@ export class InstalledClients {
   /** Replaces the records of the same places. */
   async save(records: readonly InstalledClient[]): Promise<void> {
     const before = await this.read();
-    const text = new Set(before.map((each) => JSON.stringify(each)));
-    if (records.every((each) => text.has(JSON.stringify(each)))) return;
+    const savedAsJson = new Set(before.map((each) => JSON.stringify(each)));
+    if (records.every((each) => savedAsJson.has(JSON.stringify(each)))) return;
     const others = before.filter((each) => !records.some((record) => isSamePlace(each, record)));
     await writeJson(this.#path, [...others, ...records], 2);
   }

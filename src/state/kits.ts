@@ -11,14 +11,14 @@ import { parseJson } from '../base/objects.ts';
 import { unique } from '../base/unique.ts';
 import { readIfExists, writeJson } from './files.ts';
 
-interface Place {
+interface KitContext {
   paths: { state: string };
   environment: NodeJS.ProcessEnv;
 }
 
 const MAX_FOLDERS = 20;
 
-const locateList = ({ paths }: Place): string => join(paths.state, 'kit-folders.json');
+const getFolderListPath = ({ paths }: KitContext): string => join(paths.state, 'kit-folders.json');
 
 export const toKitPack = (snapshot: string): string => snapshot.replace(/\.db$/, '.etcd-wizard');
 
@@ -28,21 +28,25 @@ export function findKitSnapshot(pack: string): string | undefined {
   return snapshot !== pack && existsSync(snapshot) ? snapshot : undefined;
 }
 
-async function readRemembered(place: Place): Promise<string[]> {
-  const list = parseJson((await readIfExists(locateList(place)).catch(() => undefined)) ?? '');
+async function readRemembered(context: KitContext): Promise<string[]> {
+  const list = parseJson((await readIfExists(getFolderListPath(context)).catch(() => undefined)) ?? '');
   return Array.isArray(list) ? list.filter((each) => typeof each === 'string') : [];
 }
 
 /**
- * Lists the folders that kits were saved to, and those in the home folder that are named as the app proposes. The
- * latter may have been copied to a new computer.
+ * Lists the folders that kits were saved to, and those in the home folder with a default name: "kit" or "NAME-kit". The
+ * latter finds kits that were copied to a new computer.
  */
-export async function listKitFolders(place: Place): Promise<string[]> {
-  const home = place.environment.HOME || homedir();
+export async function listKitFolders(context: KitContext): Promise<string[]> {
+  const home = context.environment.HOME || homedir();
   const proposed = (await readdir(home).catch((): string[] => [])).filter((name) => /(?:^|-)kit$/.test(name));
-  return unique([...(await readRemembered(place)), ...proposed.map((name) => join(home, name))]);
+  return unique([...(await readRemembered(context)), ...proposed.map((name) => join(home, name))]);
 }
 
-export async function rememberKitFolder(place: Place, folder: string): Promise<void> {
-  await writeJson(locateList(place), unique([folder, ...(await readRemembered(place))]).slice(0, MAX_FOLDERS), 2);
+export async function rememberKitFolder(context: KitContext, folder: string): Promise<void> {
+  await writeJson(
+    getFolderListPath(context),
+    unique([folder, ...(await readRemembered(context))]).slice(0, MAX_FOLDERS),
+    2,
+  );
 }

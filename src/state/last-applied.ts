@@ -1,6 +1,6 @@
 /**
- * `last-applied.json`: this computer's copy of the record, kept on the members, of the profile that was last applied.
- * Comparing with it separates the user's own edits from changes that another computer made.
+ * `last-applied.json`: the profile that was last applied. The members' hosts keep a numbered record of it, and this
+ * file is this computer's copy. Comparing with it separates the user's own edits from another computer's changes.
  */
 
 import { join } from 'node:path';
@@ -22,7 +22,10 @@ export const saveLastApplied = (
   { serial, profile, saved }: SeenRecord,
 ): Promise<void> => writeJson(join(folder, LAST_APPLIED), { serial, profile, saved });
 
-/** The settings with which an unfinished first setup has started its members. The first record replaces them. */
+/**
+ * Reads the settings with which an unfinished first setup has started its members. They are stored in the same file,
+ * with the serial `BEFORE_FIRST`, until a finished run writes the first real record.
+ */
 export async function readFirstSettings({ folder }: { folder: string }): Promise<SeenRecord | undefined> {
   const value = await readJson(join(folder, LAST_APPLIED), isObject).catch(() => undefined);
   if (value?.serial !== BEFORE_FIRST) return undefined;

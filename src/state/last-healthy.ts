@@ -7,7 +7,7 @@ import * as z from 'zod';
 import { parseJson } from '../base/objects.ts';
 import { readIfExists, writeJson } from './files.ts';
 
-const texts = z.record(z.string(), z.string());
+const stringsByName = z.record(z.string(), z.string());
 
 const fileRecord = z.object({
   /** "640 root:etcd" */
@@ -15,8 +15,8 @@ const fileRecord = z.object({
   /** Beginning of the SHA-256 of a public file. */
   sum: z.string().optional(),
   /**
-   * When a secret file last changed, by the host's clock. It has no checksum, from which a short password could be
-   * guessed.
+   * When a secret file last changed, by the host's clock. No checksum is stored for such a file, because a short
+   * password could be guessed from it.
    */
   changedAt: z.number().optional(),
 });
@@ -25,12 +25,12 @@ const hostRecord = z.object({
   /** When the host was read. Times are epoch milliseconds of this computer's clock, unless said otherwise. */
   at: z.number(),
   files: z.record(z.string(), fileRecord),
-  /** Of systemd or OpenRC, with drop-ins. */
+  /** Paths of the systemd or OpenRC service files, with drop-ins. */
   unitFiles: z.array(z.string()),
   /** Effective settings by flag name, without etcd's defaults. Absent if they could not be read. */
-  settings: texts.optional(),
+  settings: stringsByName.optional(),
   /** By program. */
-  versions: texts,
+  versions: stringsByName,
   addresses: z.array(z.string()),
   /** What the host's own resolver answers, by name. */
   names: z.record(z.string(), z.array(z.string())),
@@ -41,7 +41,7 @@ const schema = z.object({
   /** When the cluster was last seen healthy. `health` also updates this time, without reading the hosts. */
   healthyAt: z.number(),
   /** Peer URL by member name. */
-  members: texts,
+  members: stringsByName,
   hosts: z.record(z.string(), hostRecord),
 });
 

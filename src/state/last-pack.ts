@@ -16,6 +16,7 @@ import type { ClusterState } from './cluster.ts';
 import { readJson, writeJson } from './files.ts';
 
 interface Digests {
+  /** Covers everything that `computeDigests` hashes. */
   digest: string;
   /** A digest that leaves out the clients with full access. Absent in records of 1.4.0 and earlier. */
   essentials?: string;
@@ -52,7 +53,7 @@ async function computeDigests(state: ClusterState, profile: Profile): Promise<Re
     sha256(JSON.stringify([settings, ca, certificates, revoked, secrets, ...tokens]));
   return {
     digest: hash(profile, Object.values(clients).sort()),
-    essentials: hash(omitOrdinaryClients(profile), [clients.root]),
+    essentials: hash(omitFullAccessClients(profile), [clients.root]),
   };
 }
 
@@ -60,21 +61,21 @@ async function computeDigests(state: ClusterState, profile: Profile): Promise<Re
  * Leaves out the clients with full access: they keep working after a recovery, since their certificates are from the
  * same CA. Clients with limited access stay, because an outdated pack would lose their limits.
  */
-function omitOrdinaryClients({ consumers: _connected, certificates, ...settings }: Profile): object {
+function omitFullAccessClients({ consumers: _consumers, certificates, ...settings }: Profile): object {
   const clients = certificates.clients.filter(({ access }) => access !== undefined);
   return { ...settings, certificates: { ...certificates, clients } };
 }
 
-/** @param how `kitFolder`: a snapshot lies beside the pack there */
+/** Records that a pack was just saved or imported. `how.kitFolder` is set if it was saved there as part of a kit. */
 export async function recordPack(
   state: ClusterState,
   profile: Profile,
   how: { isImported?: true; kitFolder?: string | undefined } = {},
 ) {
   const { isImported, kitFolder: folder } = how;
-  const now = { at: Date.now(), ...(await computeDigests(state, profile)) };
-  const kit = folder === undefined ? (await readLastPack(state))?.kit : { ...now, folder };
-  await writeJson(getPath(state), { ...now, isImported, kit });
+  const current = { at: Date.now(), ...(await computeDigests(state, profile)) };
+  const kit = folder === undefined ? (await readLastPack(state))?.kit : { ...current, folder };
+  await writeJson(getPath(state), { ...current, isImported, kit });
 }
 
 export const formatKitCommand = (profileArg: string, folder?: string): string =>

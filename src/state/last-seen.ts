@@ -1,6 +1,6 @@
 /**
- * Adds to each host the address at which it was last seen. The host key that is known for that address then identifies
- * the member at a new one.
+ * Adds to each host the address at which it was last seen. If a member's address has changed, the SSH host key that is
+ * known for the old address can then identify it.
  */
 
 import { X509Certificate } from 'node:crypto';
@@ -8,14 +8,17 @@ import type { ConnectHost } from '../hosts/connect.ts';
 import { normalizeIp } from '../pki/ip.ts';
 import type { ControllerState } from '../plan/controller-state.ts';
 
-/** The profile may have been edited by hand, but a member's peer certificate still has its former address. */
+/**
+ * Returns the profile's address if the member's peer certificate has it, and otherwise the certificate's first IP
+ * address. After the user has edited the address in the profile, that is the former one.
+ */
 function findCertifiedAddress({ name, address }: ConnectHost, { issued }: ControllerState): string {
   try {
     const certificate = new X509Certificate(issued[`${name}/peer`]?.certificatePem ?? '');
     if (certificate.checkIP(address) !== undefined) return address;
     return normalizeIp(/IP Address:([\da-f.:]+)/i.exec(certificate.subjectAltName ?? '')?.[1] ?? address);
   } catch {
-    return address; // this computer has issued none
+    return address; // this computer has no peer certificate of that member
   }
 }
 
@@ -26,7 +29,8 @@ export const withLastSeen = (
   beforeMove?: readonly Pick<ConnectHost, 'name' | 'address'>[],
 ): ConnectHost[] =>
   hosts.map((host) => {
-    if (state.bootstrappedAt === undefined && beforeMove === undefined) return host;
+    const isNewCluster = state.bootstrappedAt === undefined && beforeMove === undefined;
+    if (isNewCluster) return host;
     const saved = beforeMove?.find(({ name, address }) => name === host.name && address !== host.address);
     const address = saved?.address ?? findCertifiedAddress(host, state);
     return { ...host, lastSeen: { address, hasMoved: beforeMove !== undefined && address !== host.address } };

@@ -14,19 +14,19 @@ const schema = z.array(
   z.object({
     name: z.string(),
     address: z.string(),
-    /** As `--address` takes it. */
+    /** Its SSH login, in the form that the flag `--address` takes. */
     login: z.string().optional(),
     /** Its entry in the profile, which `member add` takes the other settings from. */
     entry: z
       .custom<ProfileFile['hosts'][number]>((value) => hostSchema.safeParse(value).success)
       .optional()
       .catch(undefined),
-    /** The data that the cluster went on with. */
+    /** The revision and member IDs of the snapshot that the cluster was restored from. */
     restored: z
       .object({ revision: z.number(), memberIds: z.array(z.string()) })
       .optional()
       .catch(undefined),
-    /** Epoch milliseconds. */
+    /** When it was left out, in epoch milliseconds. */
     since: z.number().optional(),
   }),
 );

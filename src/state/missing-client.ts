@@ -1,6 +1,7 @@
 /**
- * Advises the user how to get a client certificate that this computer lacks. A replay normally issues it, but cannot
- * without the CA's key, as after "profile recover".
+ * Advises the user how to get a client certificate that this computer lacks. The command `replay`, which applies the
+ * cluster's profile, normally issues it. That needs the CA's key, which is missing after `profile recover` has rebuilt
+ * the state from the hosts.
  */
 
 import { t } from '../base/language.ts';
@@ -8,7 +9,7 @@ import { hasOwnAuthority } from '../profile/authority.ts';
 import type { Profile } from '../profile/schema.ts';
 import type { ClusterState } from './cluster.ts';
 
-/** How this computer gets a client's certificate. After "profile recover" without the CA's key, a replay has nothing to do. */
+/** @param profileArg the profile as the user typed it, for the printed commands */
 export async function adviseOnMissingClient(
   profile: Profile,
   state: ClusterState,

@@ -7,7 +7,7 @@ import type { RunContext } from '../plan/interaction.ts';
 import { readJson, writeJson } from './files.ts';
 import { markRunning } from './running.ts';
 
-/** Entries of later versions may have more fields. */
+/** Ignores unknown fields, which later versions of this program may write. */
 const isList = (value: unknown): value is UnfinishedOperation[] =>
   Array.isArray(value) &&
   value.every(
@@ -46,7 +46,8 @@ export class OperationsFile {
   }
 
   /**
-   * Keeps an entry for an operation that runs without a replay, from the moment its plan is accepted until it succeeds.
+   * Runs `work`, and keeps an entry for it from the moment its plan is accepted until it succeeds. This is for
+   * operations that do not go through a replay, the run that applies the profile.
    */
   async track<End extends { outcome: string }>(
     { kind, command }: Pick<UnfinishedOperation, 'kind' | 'command'>,
@@ -72,7 +73,10 @@ export class OperationsFile {
 
 type Subject = Pick<UnfinishedOperation, 'kind' | 'members' | 'decided'>;
 
-/** Whether two operations are of one kind and for the same client. Changes of members must also share a member. */
+/**
+ * Whether two operations are of one kind and, if they concern a client, for the same client. Two membership changes
+ * must also have a member in common.
+ */
 export const hasSameSubject = (one: Subject, other: Subject): boolean =>
   one.kind === other.kind &&
   one.decided.client === other.decided.client &&

@@ -19,6 +19,7 @@ export interface PackedCluster {
 
 /** First line of the file. After it: salt, nonce, tag, and the encrypted, compressed JSON. */
 const MARK = Buffer.from('etcd-wizard cluster 1\n');
+/** How a base64-encoded pack starts. The last two characters are cut off, because they depend on the version digit. */
 const ENCODED_MARK = Buffer.from('etcd-wizard cluster ').toString('base64').slice(0, -2);
 const SALT_OFFSET = MARK.length;
 const NONCE_OFFSET = SALT_OFFSET + 16;
@@ -32,7 +33,7 @@ const deriveKey = (passphrase: string, salt: Buffer): Promise<Buffer> =>
   promisify<string, Buffer, number, typeof SCRYPT_COST, Buffer>(scrypt)(
     passphrase.normalize('NFC'),
     salt,
-    32,
+    32, // bytes of an AES-256 key
     SCRYPT_COST,
   );
 
@@ -85,8 +86,10 @@ export async function openCluster(bytes: Buffer, passphrase: string): Promise<Pa
     const packed: unknown = JSON.parse(text);
     if (!isContent(packed)) return undefined;
     const { name, profile, files } = packed;
-    const bytesOf = Object.entries(files).map(([path, encoded]) => [path, Buffer.from(encoded, 'base64')] as const);
-    return { name, profile, files: Object.fromEntries(bytesOf) };
+    const decodedFiles = Object.entries(files).map(
+      ([path, encoded]) => [path, Buffer.from(encoded, 'base64')] as const,
+    );
+    return { name, profile, files: Object.fromEntries(decodedFiles) };
   } catch {
     return undefined;
   }

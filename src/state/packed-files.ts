@@ -1,7 +1,7 @@
 /**
- * Which files of a cluster's state folder go into a pack. A pack is untrusted: files and fields that are not listed
- * here are dropped, and commands are rebuilt. `vault.json` is excluded, since each computer must confirm where
- * credentials are sent. Guard: every export, kit and import passes `selectFiles`, which takes fixed names only.
+ * Selects the files of a cluster's state folder for a "pack", the encrypted export for another computer. A pack is
+ * untrusted, so every export and import passes `selectFiles`: unlisted files and fields are dropped, and commands are
+ * rebuilt. `vault.json` is excluded, since each computer must confirm where credentials are sent.
  */
 
 import { existsSync } from 'node:fs';
@@ -59,22 +59,22 @@ const serial = z.string().regex(/^[0-9A-F]{1,64}$/);
 const isSet = z.literal(true).optional();
 const anchor = z.enum(['client', 'peer']);
 
-const hasPem = (bytes: Buffer, { keys, certificates }: { keys: boolean; certificates: boolean }): boolean => {
+const hasExactKinds = (bytes: Buffer, { keys, certificates }: { keys: boolean; certificates: boolean }): boolean => {
   const found = readPkiFile(bytes);
-  if (certificates) inspectCertificates(bytes.toString());
+  if (certificates) inspectCertificates(bytes.toString()); // throws for a damaged certificate
   return found.keys.length > 0 === keys && found.certificates.length > 0 === certificates;
 };
 const pemFile =
   (kinds: { keys: boolean; certificates: boolean }): Sanitizer =>
   (bytes) => {
-    if (!hasPem(bytes, kinds)) throw new Error('other content');
+    if (!hasExactKinds(bytes, kinds)) throw new Error('other content');
     return bytes;
   };
 const CERTIFICATES = pemFile({ keys: false, certificates: true });
 const KEY = pemFile({ keys: true, certificates: false });
 const certificatePem = z.string().refine((value) => {
   try {
-    return hasPem(Buffer.from(value), { keys: false, certificates: true });
+    return hasExactKinds(Buffer.from(value), { keys: false, certificates: true });
   } catch {
     return false;
   }
@@ -195,13 +195,13 @@ const getOperationsSchema = (cluster: string) => {
         .string()
         .regex(/^\d{1,20}$/)
         .optional(),
-      // Its name may mark it as the former host.
+      // The host that is being replaced. Its name may carry a mark, so it is not validated as a member's name.
       retires: hostSchema.extend({ name: text }).optional(),
       formerUrls: z.array(httpUrl('')).optional(),
       client: displayText.optional(),
     } satisfies Fields<UnfinishedOperation['decided']>),
   } satisfies Fields<UnfinishedOperation>);
-  // These become a replay, which finishes them too: their own commands may name files of the first computer.
+  // The commands of these kinds may name files of the exporting computer. `replay` finishes them too.
   const replayed = entry.extend({
     kind: z.enum(['replay', 'revocation', 'alerts', 'release']),
     command: z.string().transform(() => quoteAll(['etcd-wizard', 'replay', cluster])),
@@ -234,7 +234,7 @@ const getRequestsSchema = (cluster: string) =>
       publicKey: base64,
       keySha256: sha256,
       command: command(cluster, MEMBER).optional(),
-      // It may name files of the first computer, and a replay installs the certificate as well.
+      // This command may name files of the exporting computer, and `replay` installs the certificate as well.
       resume: z
         .unknown()
         .transform(() => undefined)
@@ -277,7 +277,7 @@ const PACKED_FILES: readonly (readonly [RegExp, Sanitizer])[] = [
   [/^database-sizes\.json$/, jsonFile(() => z.array(z.object({ at: z.number(), bytes: z.number() })))],
   [/^journal\.ndjson$/, ndjsonFile(journalLine)],
   [/^issued-clients\.ndjson$/, ndjsonFile(clientLine)],
-  // It is only compared with, and validated whenever it is read.
+  // Passed through: this file is only used for comparisons, and is validated whenever it is read.
   [/^last-applied\.json$/, (bytes) => bytes.toString()],
   [/^installed-clients\.json$/, jsonFile(() => installedClients)],
   [/^clients\/[\w.][\w.:@-]*\.pem$/, pemFile({ keys: true, certificates: true })],
@@ -312,7 +312,7 @@ export function selectFiles(files: StateFiles, cluster: string, source: string):
   const selected: StateFiles = {};
   const listed = Object.keys(files).filter((path) => findRule(path) >= 0);
   for (const path of listed.sort((a, b) => findRule(a) - findRule(b))) {
-    const content = readFileOf(files, path, cluster, source);
+    const content = sanitize(files, path, cluster, source);
     if (content !== undefined) selected[path] = Buffer.from(content);
   }
   const requests = Object.values(JSON.parse(selected[INDEX]?.toString() ?? '{}') as Record<string, RequestRecord>);
@@ -320,7 +320,7 @@ export function selectFiles(files: StateFiles, cluster: string, source: string):
   return { [README]: Buffer.from(renderRequestsReadme(cluster, quote(cluster), requests)), ...selected };
 }
 
-function readFileOf(files: StateFiles, path: string, cluster: string, source: string): Buffer | string | undefined {
+function sanitize(files: StateFiles, path: string, cluster: string, source: string): Buffer | string | undefined {
   try {
     return PACKED_FILES[findRule(path)]?.[1](files[path] ?? Buffer.of(), cluster);
   } catch (cause) {

@@ -1,8 +1,8 @@
 /**
  * Reads which operation is running on a cluster, which ones were interrupted, and whether a CA rotation is waiting.
  *
- * Guard, with the mark of running.ts: a running operation is not offered for resuming. The app, `health`, `doctor` and
- * `certs list` all pass `readProgress`.
+ * Guard: a running operation must not be offered for resuming. The app, `health`, `doctor` and `certs list` all rely on
+ * `readProgress` to tell it from an interrupted one.
  */
 
 import type { ControllerState } from '../plan/controller-state.ts';
@@ -23,7 +23,7 @@ export async function readProgress(
   profileArg: string,
   kinds: JournalKinds | undefined,
 ): Promise<Progress & { known: ControllerState; unfinished: Unfinished[] }> {
-  // A run that begins or ends while the records are read must not look interrupted.
+  // A run that begins or ends while the records are read must not look interrupted, so this checks before and after.
   const runningBefore = await findRunning(state.folder);
   const known = await state.read();
   const runningName = runningBefore ?? (await findRunning(state.folder));

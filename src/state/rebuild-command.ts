@@ -1,8 +1,8 @@
-/** Rebuilds the commands that resume an operation, since those in a packed cluster are untrusted. */
+/** Rebuilds the commands that resume an operation, since those in an imported cluster export are untrusted. */
 
 import { quote } from '../base/quote.ts';
 
-/** Consent given by these flags must be given again on another computer. */
+/** Removes the flags with which the user agreed to a risky step: on another computer, the user must agree again. */
 export const dropConsents = (command: string): string =>
   command.replace(/ --take-over [^\s']+| --despite-faults(?= |$)/g, '');
 
@@ -13,7 +13,7 @@ const OPTION = '--(?:address|dns-name|name|to|remove-packages)';
  * The allowed arguments: known options, plain words, and quoted ones such as an IPv6 address in brackets or a host with
  * its DNS names.
  */
-const WORDS = String.raw`(?: ${OPTION}| [\w:][\w@.:=-]*| '[\w:[][\w@.:=[\] -]*')*`;
+const ARGUMENTS = String.raw`(?: ${OPTION}| [\w:][\w@.:=-]*| '[\w:[][\w@.:=[\] -]*')*`;
 
 /**
  * Rebuilds a command for the imported profile's name, without consent flags.
@@ -21,8 +21,8 @@ const WORDS = String.raw`(?: ${OPTION}| [\w:][\w@.:=-]*| '[\w:[][\w@.:=[\] -]*')
  * @throws for any other command
  */
 export function rebuildCommand(command: string, verb: string, cluster: string): string {
-  const parts = new RegExp(`^etcd-wizard (${verb}) ${PROFILE}(${WORDS})$`).exec(dropConsents(command));
+  const parts = new RegExp(`^etcd-wizard (${verb}) ${PROFILE}(${ARGUMENTS})$`).exec(dropConsents(command));
   if (parts === null) throw new Error('another command');
-  const [, name = '', words = ''] = parts;
-  return `etcd-wizard ${name} ${quote(cluster)}${words}`;
+  const [, subcommand = '', args = ''] = parts;
+  return `etcd-wizard ${subcommand} ${quote(cluster)}${args}`;
 }

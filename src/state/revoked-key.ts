@@ -8,7 +8,7 @@ import type { RevokedCertificate } from '../plan/controller-state.ts';
 import { revokedCertificates } from './packed-files.ts';
 import { repairRevoked } from './revoked.ts';
 
-/** As JSON; a real entry has about 250 characters. */
+/** The longest entry that is accepted, in characters of JSON. A real entry has about 250. */
 const MAX_ENTRY_LENGTH = 1000;
 
 /** One bad entry does not discard the others. `invalid` counts a value that is no list as one entry. */
@@ -22,7 +22,10 @@ export function parseRevokedKey(value = '[]'): { entries: RevokedCertificate[]; 
   return { entries, invalid: list.length - entries.length };
 }
 
-/** Whether the key revokes exactly these certificates. Order, dates and names differ between computers that manage one cluster. */
+/**
+ * Whether the key's value revokes exactly these certificates. It compares only serials and issuing CAs, because order,
+ * dates and names differ between computers that manage one cluster.
+ */
 export function matchesRevoked(value: string | undefined, revoked: readonly RevokedCertificate[]): boolean {
   if (value === JSON.stringify(revoked)) return true;
   const { entries, invalid } = parseRevokedKey(value);

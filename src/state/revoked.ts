@@ -4,9 +4,12 @@ import type { RevokedCertificate } from '../plan/controller-state.ts';
 /** A CRL has four digits for the year. */
 const END_OF_DATES = Date.UTC(10_000, 0);
 
-/** An impossible date becomes 0, for unknown: etcd ignores it, and the certificate must stay revoked. */
+/**
+ * Normalizes the serial and the revocation date. An impossible date becomes 0 instead of discarding the entry: etcd
+ * ignores the date, and the certificate must stay revoked.
+ */
 export function repairRevoked(entry: RevokedCertificate): RevokedCertificate {
-  // DER allows no padding in an integer.
+  // DER allows no leading zero bytes in an integer. One zero digit is put back if the hex needs it for whole bytes.
   const digits = entry.serial.replace(/^0+(?=.)/, '');
   return {
     ...entry,

@@ -11,7 +11,7 @@ import { sha256 } from '../base/sha256.ts';
 import { readIfExists, writeAtomic } from './files.ts';
 
 export interface RunId {
-  /** For locks: letters, digits, dots and hyphens. */
+  /** MACHINE.PID.RANDOM. It is written into locks, which allow only letters, digits, dots and hyphens. */
   id: string;
   /** The run of that id was one of this machine's and its process is gone. */
   hasEnded(id: string): boolean;
@@ -33,9 +33,9 @@ export async function createRunId(
   return {
     id: `${machineId}.${pid}.${randomBytes(6).toString('hex')}`,
     hasEnded(id) {
-      const [otherMachineId, process] = id.split('.');
+      const [otherMachineId, otherPid] = id.split('.');
       return (
-        otherMachineId === machineId && process !== undefined && /^\d+$/.test(process) && !isAlive(Number(process))
+        otherMachineId === machineId && otherPid !== undefined && /^\d+$/.test(otherPid) && !isAlive(Number(otherPid))
       );
     },
   };

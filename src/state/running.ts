@@ -29,7 +29,8 @@ export async function markRunning<T>(
   let timer: NodeJS.Timeout | undefined;
   const acceptPlan: Interaction['acceptPlan'] = async (...plan) => {
     const isAccepted = await interaction.acceptPlan(...plan);
-    if (!isAccepted || timer !== undefined) return isAccepted;
+    const isAlreadyMarked = timer !== undefined;
+    if (!isAccepted || isAlreadyMarked) return isAccepted;
     for (const mark of await readMarks(folder)) if (!mark.isLive) await remove(mark.path);
     await writeAtomic(path, `${COMMAND_NAME.exec(command)?.[0] ?? ''}\n`, 0o600);
     timer = setInterval(() => void utimes(path, new Date(), new Date()).catch(() => undefined), REFRESH_MS).unref();
@@ -61,7 +62,7 @@ async function readMarks(folder: string): Promise<{ path: string; isLive: boolea
   return marks;
 }
 
-/** A computer without a hardware clock may boot into the past. */
+/** Whether the file was touched recently. Its time may lie in the future after a boot without a hardware clock. */
 async function isFresh(path: string): Promise<boolean> {
   const found = await stat(path).catch(() => undefined);
   return found !== undefined && Math.abs(Date.now() - found.mtimeMs) < STALE_MS;

@@ -27,10 +27,10 @@ export async function readSecretFile(path: string): Promise<string> {
  * @returns the text of a file that holds secrets
  * @throws WizardError `bad-input` when it is not there, or others may read it
  */
-export async function readPrivateFile(named: string): Promise<string> {
-  const path = expandHome(named);
+export async function readPrivateFile(typedPath: string): Promise<string> {
+  const path = expandHome(typedPath);
   const handle = await open(path, 'r').catch((cause: unknown) => {
-    if (!existsSync(path) && !((path.includes('/') || path.includes(sep)) && existsSync(dirname(path)))) {
+    if (mayBeSecretItself(path)) {
       registerSecret(path);
       throw new WizardError('bad-input', t`The specified secret file does not exist.`, {
         why: t`Its name is hidden because it may be the secret itself, which should never be on a command line.`,
@@ -49,6 +49,12 @@ export async function readPrivateFile(named: string): Promise<string> {
   } finally {
     await handle.close();
   }
+}
+
+/** The user may have typed the secret in place of its path: it names no file, and nothing in an existing folder. */
+function mayBeSecretItself(path: string): boolean {
+  const hasFolderPart = path.includes('/') || path.includes(sep);
+  return !existsSync(path) && !(hasFolderPart && existsSync(dirname(path)));
 }
 
 const PUT_IN_FILE = t`Put the secret on the first line of a file that only you can read (chmod 600).`;

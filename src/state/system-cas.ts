@@ -17,7 +17,9 @@ const BUNDLES = [
  */
 const { getCACertificates } = tls as { getCACertificates?: (type: 'default' | 'system') => string[] };
 
-/** As PEM. Node's own list, which lacks what administrators added, serves only where the system has none. */
+/**
+ * Returns the system's CAs as PEM. Node's built-in list lacks what administrators added, so it is only the fallback.
+ */
 export async function readSystemCas(): Promise<string> {
   if (process.platform !== 'linux' && getCACertificates)
     return [...getCACertificates('default'), ...getCACertificates('system')].join('\n');

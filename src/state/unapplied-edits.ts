@@ -10,11 +10,11 @@ import { readLastApplied } from './last-applied.ts';
 
 export interface UnappliedEdits {
   fields: string[];
-  /** The profile without these edits. */
+  /** The profile with these edits undone, except those that cannot be postponed, such as the removal of a host. */
   applied: Profile;
 }
 
-/** @param owns the edits that count as applied */
+/** @param owns selects the edits that the caller's operation applies itself; they are not listed */
 export async function readUnappliedEdits(
   profile: Profile,
   state: { folder: string },

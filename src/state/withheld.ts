@@ -1,7 +1,7 @@
 /**
- * Stores which hosts are "withheld": a thief may have them, so the wizard must not log in to them. `withheld` in
- * cluster.json names such members. A client's host, and a member that leaves the profile, gets a file in `withheld/`
- * with its address.
+ * Stores which hosts are "withheld": a thief may have them, so the wizard must not log in to them. Members are listed
+ * by name in the field `withheld` of cluster.json. Other hosts (a client's host, or a member that leaves the profile)
+ * each get a file with their address in the folder `withheld/`.
  */
 
 import { rm } from 'node:fs/promises';
@@ -20,13 +20,13 @@ export interface WithheldRecord {
   /** The cluster has a saved profile. */
   isSaved: boolean;
   isMember: boolean;
-  /** Absent if cluster.json has its name. */
+  /** The host's file in `withheld/`. Absent for a member that cluster.json lists by name. */
   file?: string;
 }
 
 const getFolder = (paths: ControllerPaths, cluster: string): string => join(paths.state, cluster, 'withheld');
 
-/** @param known the hosts of the profile at hand, for names that neither the saved nor the last applied profile has */
+/** @param known hosts in which to look up a name that neither the saved nor the last applied profile has */
 export async function readWithheld(
   paths: ControllerPaths,
   cluster: string,

@@ -1,4 +1,4 @@
-/** A file returned by an external CA, in any common format. Pure. */
+/** Parses a file that an external CA returned, in any common format. It does no I/O. */
 import { asWizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { openPkcs12, type Pkcs12Content } from '../../pki/pkcs12-reader.ts';
@@ -8,7 +8,7 @@ export interface CaResponse {
   name: string;
   /** DER, in the file's order. */
   certificates: Buffer[];
-  /** A private key, or a container that may hold one. */
+  /** The file has a private key, or a password-protected container that may hold one. */
   privateKey: boolean;
   /** The file is a signing request, not a certificate. */
   request: boolean;
@@ -32,17 +32,17 @@ export function parseCaResponse(name: string, bytes: Buffer): CaResponse {
       ...pkcs12Contents.flatMap((each) => each?.certificates ?? []),
     ];
     const privateKey = keys.length > 0 || pkcs12Contents.some((each) => each === undefined || each.keys.length > 0);
-    const [other] = others;
+    const [otherContent] = others;
+    const hasNothingKnown = allCertificates.length === 0 && !privateKey && !hasRequest;
+    const needsPassword = pkcs12Contents.includes(undefined);
     return {
       name,
       certificates: allCertificates,
       privateKey,
       request: hasRequest,
-      ...(allCertificates.length === 0 &&
-        !privateKey &&
-        !hasRequest &&
-        other !== undefined && { problem: t`It contains ${other} but no certificate.` }),
-      ...(pkcs12Contents.includes(undefined) && {
+      ...(hasNothingKnown &&
+        otherContent !== undefined && { problem: t`It contains ${otherContent} but no certificate.` }),
+      ...(needsPassword && {
         problem: t`This is a password-protected PKCS#12 file, which may contain a private key. Extract only the certificates: openssl pkcs12 -in FILE -nokeys -out FILE.pem`,
       }),
     };
@@ -61,7 +61,7 @@ function openWithoutPassword(der: Buffer): Pkcs12Content | undefined {
   }
 }
 
-/** Microsoft’s certificate services write PKCS#7 between the marks of a certificate. */
+/** Microsoft’s certificate services write PKCS#7 between the lines BEGIN CERTIFICATE and END CERTIFICATE. */
 function unwrapPkcs7(der: Buffer): Buffer[] {
   let inner: PkiFile;
   try {

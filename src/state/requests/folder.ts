@@ -1,7 +1,7 @@
 /**
  * The folder of certificate signing requests for an external CA, `STATE/CLUSTER/requests/`: `NAME.csr`, `index.json`,
- * `README.txt`, returned files, and finished ones below `done/`. It holds checksums of keys, but no keys. Those of clients on
- * this machine wait in `clients/` as `NAME.pending`.
+ * `README.txt`, returned files, and finished ones below `done/`. It holds checksums of keys, but no keys. The keys
+ * of clients on this computer wait in `clients/` as `NAME.pending`.
  */
 
 import { mkdir, readdir, rename, rm, stat } from 'node:fs/promises';
@@ -31,11 +31,13 @@ const isIndex = (value: unknown): value is Records =>
       [entry.csrPem, entry.publicKey, entry.keySha256].every((each) => typeof each === 'string'),
   );
 
-/** Replaced files are moved to `done/STAMP/`; `profileArg` is for printed commands. */
+/** What the folder needs to know about the current run. */
 interface RunInfo {
-  /** Saved with each new request, since the run may be interrupted before it waits. */
+  /** The command that resumes this run. It is saved with each new request, in case the run is interrupted. */
   resume?: string | undefined;
+  /** Names the folder `done/STAMP/`, to which replaced files are moved. */
   stamp: string;
+  /** The profile as the user typed it, for printed commands. */
   profileArg: string;
   /** Continues this run, if it changes the cluster's members. */
   command?: string;
@@ -64,8 +66,9 @@ export class RequestFolder {
     const checked = await Promise.all(
       Object.entries(await this.#readIndex()).map(async ([id, record]) => {
         const { spec, keySha256 } = record;
-        const key = spec.host === undefined ? await this.clientKey(spec.commonName) : undefined;
-        const lost = spec.host === undefined && (key === undefined || sha256(key) !== keySha256);
+        const isLocalClient = spec.host === undefined;
+        const key = isLocalClient ? await this.clientKey(spec.commonName) : undefined;
+        const lost = isLocalClient && (key === undefined || sha256(key) !== keySha256);
         return [id, lost ? { ...record, lost: true as const } : record] as const;
       }),
     );
@@ -88,11 +91,10 @@ export class RequestFolder {
 
   /**
    * Records requests, whose keys are already stored where they will be used. A replaced request is moved to `done/`.
-   * @param run its stamp and the profile argument
    */
-  async save(made: readonly { spec: LeafSpec; csrPem: string; keyPem: string }[], run: RunInfo): Promise<void> {
+  async save(requests: readonly { spec: LeafSpec; csrPem: string; keyPem: string }[], run: RunInfo): Promise<void> {
     const { readPublicKey } = await import('../../pki/private-key.ts');
-    const fresh = made.map(({ spec, csrPem, keyPem }) => {
+    const fresh = requests.map(({ spec, csrPem, keyPem }) => {
       const key = { publicKey: readPublicKey(keyPem), keySha256: sha256(keyPem) };
       const record: RequestRecord = {
         csrPem,
@@ -130,14 +132,16 @@ export class RequestFolder {
   /** Reads every file that this program did not write. */
   async readResponses(): Promise<CaResponse[]> {
     const { MAX_RESPONSE_BYTES, NOTHING, parseCaResponse } = await import('./ca-response.ts');
-    const ours = await this.#readOwnRequests();
+    const ownRequests = await this.#readOwnRequests();
     const read = await Promise.all(
       (await this.#listFiles()).map(async (name): Promise<CaResponse[]> => {
         const path = join(this.folder, name);
         try {
           const { bytes } = await readRegularFile(path, MAX_RESPONSE_BYTES);
           // The CA's operator may have overwritten the request with the certificate.
-          return ours.get(name) === removeWhitespace(bytes.toString('latin1')) ? [] : [parseCaResponse(name, bytes)];
+          return ownRequests.get(name) === removeWhitespace(bytes.toString('latin1'))
+            ? []
+            : [parseCaResponse(name, bytes)];
         } catch (cause) {
           if (!(cause instanceof UnreadableFileError)) throw cause;
           const problem = t`It cannot be read. ${cause.message}`;
@@ -167,14 +171,14 @@ export class RequestFolder {
   /** Copies a file in under a name that is free. @returns that name */
   async add(path: string, bytes: Buffer): Promise<string> {
     const wanted = basename(path).replace(/^\.+/, '') || 'certificate.pem';
-    // A request that is returned unsigned is reported as one, whatever its name.
-    const ours = [INDEX, README, ...(await this.#readOwnRequests()).keys()];
+    // Under a request's own name, a request that came back unsigned would be skipped instead of reported.
+    const reservedNames = [INDEX, README, ...(await this.#readOwnRequests()).keys()];
     for (let number = 0; ; number += 1) {
       const name = number === 0 ? wanted : `${number}-${wanted}`;
-      if (ours.includes(name)) continue;
+      if (reservedNames.includes(name)) continue;
       try {
-        const there = await readRegularFile(join(this.folder, name), bytes.length);
-        if (there.bytes.equals(bytes)) return name;
+        const existing = await readRegularFile(join(this.folder, name), bytes.length);
+        if (existing.bytes.equals(bytes)) return name;
       } catch (cause) {
         if (!(cause instanceof UnreadableFileError)) throw cause;
         if (cause.failure !== 'missing') continue;
@@ -237,7 +241,7 @@ export class RequestFolder {
     );
   }
 
-  /** Names of files that are neither ours by name nor hidden. */
+  /** Names of all files except the index, the README and hidden files. */
   async #listFiles(): Promise<string[]> {
     const entries = await listFolder(this.folder);
     return entries

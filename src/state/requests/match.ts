@@ -1,6 +1,6 @@
 /**
- * Matches returned certificates to their requests by public key, whatever the file name. Each is then verified as etcd does, and
- * by the rules of the plan: otherwise the next replay would request it again. Pure.
+ * Matches the certificates that an external CA returned to their requests, by public key, whatever the file name. Each
+ * is then verified as etcd does, and by the planner's rules: otherwise the next run would request it again. No I/O.
  */
 
 import { cleanLine } from '../../base/clean.ts';
@@ -26,8 +26,9 @@ import type { CaResponse } from './ca-response.ts';
 export interface MatchInput {
   requests: Readonly<Record<string, RequestRecord>>;
   answers: readonly CaResponse[];
-  /** PEM of what the cluster trusts, and of the CAs above and below it that are known. */
+  /** PEM of the CAs that the cluster trusts, for the client port and for the peer port. */
   anchors: Partial<Record<Anchor, string>>;
+  /** PEM of other known CAs above and below those. */
   chainPem?: string;
   /** base64 SubjectPublicKeyInfo of certificates that are already installed, whose files may still be here. */
   settled: readonly string[];
@@ -42,7 +43,7 @@ export interface ResponseWarning {
 }
 
 export interface MatchResult {
-  /** By leaf id: PEM of the leaf, then of everything up to the CA and, where that is no root, of it and what is above it. */
+  /** By leaf id: PEM of the leaf, followed by the CAs above it without the root. */
   certificates: Record<string, string>;
   /** Files that certificates were taken from. */
   used: string[];
@@ -128,13 +129,14 @@ function evaluateCandidate(
   const emptyResult = { notes: [], pem };
   const roots = anchors[spec.anchor];
   if (roots === undefined) return { ...emptyResult, problems: [t`the CA that should have signed it is unknown`] };
-  // Go only fails on unreadable certificates that are sent; other CAs in the file are ignored.
+  // A malformed CA matters only if it is the leaf's issuer: Go fails only on certificates that the member sends.
   const usable = authorities.filter(
     (each) => each.certificate.malformed === undefined || each.certificate.rawSubject.equals(certificate.rawIssuer),
   );
   const intermediates = usable.map((each) => each.pem).join('') + chainPem;
   const verified = verifyForRole(spec.role, { leaf: pem, intermediates, roots, now });
   // Problems that the plan would find use its wording; chain problems use the verification's.
+  // The last argument tolerates the harmless differences that `listDifferences` reports as notes.
   const leafProblems = findLeafProblems(spec, info, now, undefined, [], true);
   const chainProblems = (verified.ok ? [] : verified.problems)
     .filter(({ code }) => leafProblems.length === 0 || !REPORTED_BY_PLAN.includes(code))
@@ -160,15 +162,16 @@ function evaluateCandidate(
 /** The chain ends before it reaches a trusted CA, at an issuer whose name no known certificate has. */
 function isIssuerMissing(leaf: Certificate, roots: string, intermediates: string, now: number): boolean {
   const trusted = parseChain(roots);
-  const knownKeys = [...trusted, ...parseChain(intermediates)];
-  const { chain, missing } = orderChain(leaf, knownKeys, now);
-  if (missing === undefined || knownKeys.some(({ info }) => info.subject === missing)) return false;
+  const knownCas = [...trusted, ...parseChain(intermediates)];
+  const { chain, missing } = orderChain(leaf, knownCas, now);
+  if (missing === undefined || knownCas.some(({ info }) => info.subject === missing)) return false;
   return !chain.some(({ info }) => trusted.some((each) => each.info.fingerprint === info.fingerprint));
 }
 
+/** Codes of verification problems that `findLeafProblems` also reports, in its own words. */
 const REPORTED_BY_PLAN = ['incompatible-usage', 'expired', 'not-yet-valid'];
 
-/** Differences that `leafMatches` tolerates: extra names or usages, or another subject where it does not matter. */
+/** Tolerated differences from the request: extra names or usages, or another subject where it does not matter. */
 const listDifferences = (spec: LeafSpec, info: CertificateInfo): string[] =>
   findLeafProblems(spec, info, info.notBefore);
 

@@ -1,9 +1,12 @@
-/** The README beside the requests, for the user and for the operator of the CA. Pure. */
+/** Renders the README beside the certificate signing requests, for the user and for the operator of the CA. */
 import type { LeafSpec } from '../../pki/types.ts';
 import type { RequestRecord } from '../../plan/controller-state.ts';
 import { listResumeCommands } from '../../plan/unfinished.ts';
 
-/** `pi1-server.csr`; of clients on this machine `client@root.csr`, which cannot be a member's name. */
+/**
+ * The file name of a request: `pi1-server.csr` for the id `pi1/server`. A client on this computer has no `host` and
+ * gets `client@root.csr`, which cannot collide with a member's name.
+ */
 export const getRequestFile = ({ id, host, commonName }: Pick<LeafSpec, 'id' | 'host' | 'commonName'>): string =>
   `${host === undefined ? `client@${commonName}` : `${host}-${id.slice(id.lastIndexOf('/') + 1)}`}.csr`;
 
@@ -18,7 +21,7 @@ const USAGE_WORDS: Readonly<Record<string, string>> = {
 
 /**
  * Plain ASCII: it is read on other machines, by other people, in whatever editor they have.
- * @param called the profile argument, quoted
+ * @param profileArg the profile as the user typed it, quoted
  */
 export function renderRequestsReadme(cluster: string, profileArg: string, records: readonly RequestRecord[]): string {
   const days = Math.max(...records.map(({ spec }) => spec.validityDays));
@@ -68,14 +71,15 @@ export function renderRequestsReadme(cluster: string, profileArg: string, record
 
 function describeRequest(spec: LeafSpec): string[] {
   const { host, role, commonName, organization, anonymous, ipAddresses, dnsNames, keyAlgorithm } = spec;
-  const words = {
+  const purpose = {
     server: `the client port of member ${host}`,
     peer: `the peer port of member ${host}`,
     client: `member ${host} as a client (for etcdctl on that host)`,
   }[role];
+  // An `anonymous` certificate has no common name, and carries its name as the organization instead.
   return [
     getRequestFile(spec),
-    `  for        ${host === undefined ? `the client ${commonName}` : words}`,
+    `  for        ${host === undefined ? `the client ${commonName}` : purpose}`,
     `  subject    ${[...(organization ? [`O=${organization}`] : []), `${anonymous ? 'O' : 'CN'}=${commonName}`].join(', ')}`,
     ...(dnsNames.length > 0 ? [`  names      ${dnsNames.join(', ')}`] : []),
     ...(ipAddresses.length > 0 ? [`  addresses  ${ipAddresses.join(', ')}`] : []),
