@@ -18,8 +18,8 @@ const REPLACEMENTS: readonly (readonly [ascii: string, symbols: string])[] = [
   ['*', '●•'],
   ['o', '○'],
   // The bars of charts and progress, and then the spinner's frames, each map to the character at the same position.
-  ...[...'▁▂▃▄▅▆▇█░'].map((bar, height) => ['_.,-=+*#.'[height] ?? '', bar] as const),
-  ...[...'⠋⠙⠸⠴⠦⠇'].map((frame, turn) => ['|/-\\|/'[turn] ?? '', frame] as const),
+  ...[...'▁▂▃▄▅▆▇█░'].map((bar, index) => ['_.,-=+*#.'[index] ?? '', bar] as const),
+  ...[...'⠋⠙⠸⠴⠦⠇'].map((frame, index) => ['|/-\\|/'[index] ?? '', frame] as const),
 ];
 const ASCII = new Map(REPLACEMENTS.flatMap(([ascii, symbols]) => [...symbols].map((symbol) => [symbol, ascii])));
 const SYMBOL_PATTERN = new RegExp(`[${[...ASCII.keys()].join('')}]`, 'g');

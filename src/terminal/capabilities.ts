@@ -47,8 +47,9 @@ export interface TerminalChoice {
 
 /** Fifteen frames a second; over SSH more would be wasted. */
 export const FRAME_MS = 1000 / 15;
-/** A small member table changes by about 600 bytes for each sample; 9600 baud carry 960 bytes a second. */
+/** Slow enough for 9600 baud (960 bytes a second): one refresh of a small member table writes about 600 bytes. */
 const SERIAL_REFRESH_MS = 2000;
+const FIRST_WINDOWS_11_BUILD = 22_000;
 
 export function detectCapabilities(
   env: Environment,
@@ -79,20 +80,21 @@ export function detectCapabilities(
   };
 }
 
-function hasColour(env: Environment, stdout: StreamFacts, dumb: boolean, { color }: TerminalChoice): boolean {
+function hasColour(env: Environment, stdout: StreamFacts, isDumb: boolean, { color }: TerminalChoice): boolean {
   if (color === false) return false;
   // no-color.org: any value except an empty one disables color, even with FORCE_COLOR.
   if (env.NO_COLOR !== undefined && env.NO_COLOR !== '') return false;
   if (env.FORCE_COLOR !== undefined) return env.FORCE_COLOR !== '0' && env.FORCE_COLOR !== 'false';
   // Real vt terminals are monochrome; the Linux console has the 16 colors.
-  return stdout.isTTY === true && !dumb && !/^vt\d+/.test(env.TERM ?? '');
+  return stdout.isTTY === true && !isDumb && !/^vt\d+/.test(env.TERM ?? '');
 }
 
-function hasUnicode(env: Environment, serial: boolean, { platform, release }: System): boolean {
+function hasUnicode(env: Environment, isSerial: boolean, { platform, release }: System): boolean {
   // The Linux console uses UTF-8, but its font lacks braille and block elements.
-  if (serial || env.TERM === 'linux') return false;
+  if (isSerial || env.TERM === 'linux') return false;
   // locale(7): the first variable that is not empty applies.
   const locale = [env.LC_ALL, env.LC_CTYPE, env.LANG].find((value) => value !== undefined && value !== '');
+  // Without a locale, only terminals that are known to show Unicode count: Windows Terminal and VS Code.
   if (locale === undefined)
     return (
       env.WT_SESSION !== undefined || env.TERM_PROGRAM === 'vscode' || (platform === 'win32' && isWindows11(release))
@@ -104,4 +106,4 @@ function hasUnicode(env: Environment, serial: boolean, { platform, release }: Sy
  * Windows 11 opens programs in Windows Terminal, which does not always set WT_SESSION. The older console lacks most
  * symbols.
  */
-const isWindows11 = (release: string): boolean => Number(release.split('.')[2]) >= 22_000;
+const isWindows11 = (release: string): boolean => Number(release.split('.')[2]) >= FIRST_WINDOWS_11_BUILD;

@@ -22,7 +22,10 @@ function listPrograms(env: Environment, platform: NodeJS.Platform): string[][] {
   return programs;
 }
 
-/** VTE and Apple's Terminal ignore OSC 52. GNU screen prints the end of a long one. */
+/**
+ * OSC 52 is the escape sequence that sets the clipboard. VTE and Apple's Terminal ignore it, and GNU screen (STY)
+ * prints the end of a long one. tmux is served through `load-buffer` instead.
+ */
 const ignoresOsc52 = (env: Environment): boolean =>
   Boolean(env.VTE_VERSION || env.STY || env.TMUX) || env.TERM_PROGRAM === 'Apple_Terminal';
 
@@ -45,7 +48,7 @@ function pipeTo([program = '', ...args]: readonly string[], text: string, env: E
   });
 }
 
-/** @param write to the terminal */
+/** @param write writes an escape sequence to the terminal */
 export async function copyText(
   text: string,
   write: (sequence: string) => void,
@@ -53,7 +56,7 @@ export async function copyText(
   platform = process.platform,
 ): Promise<CopyResult> {
   for (const program of listPrograms(env, platform)) if (await pipeTo(program, text, env)) return 'copied';
-  // -w also passes it on to the outer terminal, since tmux 3.2.
+  // -w also passes the text on to the outer terminal. tmux before 3.2 rejects it, hence the second attempt without it.
   for (const options of env.TMUX ? [['-w'], []] : [])
     if (await pipeTo(['tmux', 'load-buffer', ...options, '-'], text, env)) return 'tmux';
   if (ignoresOsc52(env)) return 'unavailable';

@@ -17,7 +17,8 @@ const MAX_LENGTH = 4096;
 /** @param text a path, or a list that ends in one, such as `a.pem, b.p` or `arm64=~/etcd` */
 export function findPathMatches(text: string): PathMatches {
   if (text === '~') return { typed: text, names: [`~${sep}`] };
-  // A path may contain spaces and commas, so the longest one that matches wins.
+  // The path may start at the beginning, or after any space, comma, = or quote. It may also contain those characters,
+  // so the earliest start that has matches wins.
   const starts = text.length > MAX_LENGTH ? [] : [...text.matchAll(/^|(?<=[\s,="'])/g)].map(({ index }) => index);
   for (const start of starts) {
     const path = text.slice(start);
@@ -31,6 +32,7 @@ export function findPathMatches(text: string): PathMatches {
 
 function listNames(typedFolder: string, prefix: string): string[] {
   const folder = /^~[\\/]/.test(typedFolder) ? join(homedir(), typedFolder.slice(2)) : typedFolder || '.';
+  // As in a shell, hidden files are offered only once their dot is typed.
   try {
     return readdirSync(folder)
       .filter((name) => name.startsWith(prefix) && (prefix !== '' || !name.startsWith('.')) && !isHostile(name))

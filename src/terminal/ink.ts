@@ -35,11 +35,11 @@ export interface Terminal {
   readonly hasUnicode: boolean;
   /** False on serial lines and for screen readers. */
   readonly canAnimate: boolean;
-  /** No shell output is visible above the app. */
+  /** The app fills the window: no shell output is visible above it. */
   readonly isFullScreen: boolean;
   size(): WindowSize;
   onResize(listener: () => void): () => void;
-  /** The next frame answers a key press, so it does not wait for the refresh interval. */
+  /** Call on a key press: the next frame is then drawn without waiting for the refresh interval. */
   noteInput(): void;
   setCursor(position: CursorPosition | undefined): void;
   /** Redraws everything (Ctrl-L). */
@@ -87,8 +87,11 @@ function offerLines(keys: Key[], queue: Key[]): Key[] {
   const [first, ...rest] = keys;
   const parts = keys.map((key) => (key.name === 'text' ? key.text : WHITESPACE[key.name]));
   const lines = parts.join('');
-  if (first?.name !== 'text' || parts.includes(undefined) || !lines.trim().includes('\n')) return keys;
+  const hasControlKey = parts.includes(undefined);
+  const isMultiline = lines.trim().includes('\n');
+  if (first?.name !== 'text' || hasControlKey || !isMultiline) return keys;
   const takeLines = () => {
+    // The first key has left the queue by now, so the rest of the paste is at its front.
     queue.splice(0, rest.length);
     return lines;
   };
@@ -123,18 +126,18 @@ export function Root({ terminal, children }: { terminal: Terminal; children?: Re
     const queue: Key[] = [];
     let isDelivering = false;
     // Delivers one key at a time and lets React update in between, so that each key reaches the updated screen.
-    const next = () => {
+    const deliverNext = () => {
       isDelivering = false;
       const key = queue.shift();
       if (key === undefined) return;
       for (const listener of [...listeners]) listener(key);
       // Also wait after the last key: the next chunk may arrive before the update.
       isDelivering = true;
-      afterUpdate(next);
+      afterUpdate(deliverNext);
     };
     const deliver = (keys: Key[]) => {
       queue.push(...offerLines(keys.flatMap(splitKeys), queue));
-      if (!isDelivering) next();
+      if (!isDelivering) deliverNext();
     };
     const receive = (chunk: Buffer | string) => {
       clearTimeout(timer);
@@ -169,6 +172,7 @@ export function useWindowSize(): WindowSize {
   return useSyncExternalStore(terminal.onResize, terminal.size);
 }
 
+/** Renders again every `everyMs` while `active`, and returns the number of ticks. */
 export function useTicker(everyMs: number, active = true): number {
   const [count, setCount] = useState(0);
   useEffect(() => {

@@ -66,9 +66,10 @@ const LONGEST_PENDING = 4096;
 /** Keeps incomplete sequences between chunks. */
 export class KeyParser {
   #pending = '';
+  /** The text so far of a paste that has not ended yet; undefined outside a paste. */
   #paste: string[] | undefined;
 
-  /** A sequence has started; call {@link flush} if nothing follows within 50 ms. */
+  /** A sequence has started; call {@link flush} if nothing follows shortly. */
   get waiting(): boolean {
     return this.#paste === undefined && this.#pending !== '';
   }
@@ -111,15 +112,17 @@ export class KeyParser {
       this.#pending = rest;
       return 0;
     }
-    const [whole, parameters = '', final, ss3] = found;
+    const [whole, csiParameters = '', csiFinal, ss3Final] = found;
     const name =
-      final === '~' ? KEYS_BY_TILDE_CODE[parameters.split(';')[0] ?? ''] : KEYS_BY_FINAL_LETTER[final ?? ss3 ?? ''];
+      csiFinal === '~'
+        ? KEYS_BY_TILDE_CODE[csiParameters.split(';')[0] ?? '']
+        : KEYS_BY_FINAL_LETTER[csiFinal ?? ss3Final ?? ''];
     if (name !== undefined) keys.push({ name });
     return whole.length;
   }
 
   #continuePaste(parts: string[], rest: string, keys: Key[]): string {
-    // The end marker may be split over two chunks.
+    // The end marker may be split over two chunks, so the last part holds the tail of the previous chunk.
     const text = (parts.pop() ?? '') + rest;
     const end = text.indexOf(PASTE_END);
     if (end === -1) {
@@ -142,6 +145,7 @@ function readPlainKey(rest: string, keys: Key[]): string {
   const first = rest[0] ?? '';
   const known = KEYS_BY_CONTROL[first];
   if (known !== undefined) keys.push({ name: known });
+  // Ctrl-A to Ctrl-Z arrive as the codes 1 to 26. Adding 0x60 gives the lowercase letter.
   else if (first > '\x00' && first < '\x1b')
     keys.push({ name: `ctrl-${String.fromCharCode(first.charCodeAt(0) + 0x60)}` });
   // Some terminals paste CR LF, which is one Enter.

@@ -2,6 +2,8 @@
 import { displayWidth } from './width.ts';
 
 const CSI = '\x1b[';
+/** The codes that switch off bold or dim, inverse, and a color. */
+const END_CODES = [22, 27, 39];
 
 interface Cell {
   text: string;
@@ -17,13 +19,14 @@ const MIN_SKIP = 5;
  */
 export function replaceLine(before: string | undefined, line: string): string {
   if (before === undefined) return line;
-  const [old, cells] = [splitCells(before), splitCells(line)];
+  const [oldCells, cells] = [splitCells(before), splitCells(line)];
   // Erasing after a full line would delete its last character. A line that became shorter cannot be full.
   const erase = measureLine(line) < measureLine(before) ? `${CSI}K` : '';
-  if (old === undefined || cells === undefined) return line + erase;
+  if (oldCells === undefined || cells === undefined) return line + erase;
   let out = '';
   let style = '';
   let cursor = 0;
+  // Gets the cursor to the column `changed`, by a jump or by rewriting the cells before it, and writes on up to `end`.
   const writeUpTo = (changed: number, end: number) => {
     if (changed - cursor >= MIN_SKIP) {
       out += `${CSI}${changed - cursor}C`;
@@ -37,7 +40,7 @@ export function replaceLine(before: string | undefined, line: string): string {
     cursor = end;
   };
   for (const [column, { text, style: wanted }] of cells.entries())
-    if (old[column]?.text !== text || old[column].style !== wanted) writeUpTo(column, column + 1);
+    if (oldCells[column]?.text !== text || oldCells[column].style !== wanted) writeUpTo(column, column + 1);
   if (erase !== '') writeUpTo(cells.length, cells.length);
   return `${out}${style === '' ? '' : `${CSI}0m`}${erase}`;
 }
@@ -58,11 +61,13 @@ function splitCells(line: string): Cell[] | undefined {
   for (const [, parameters, text] of line.matchAll(/\x1b\[([0-9;]*)m|([^\x1b]+)/g)) {
     const code = Number(parameters);
     if (text !== undefined) {
-      if (/\p{M}/u.test(text) || displayWidth(text) !== text.length || /[\ud800-\udfff]/.test(text)) return undefined;
+      const hasIrregularWidth =
+        /\p{M}/u.test(text) || displayWidth(text) !== text.length || /[\ud800-\udfff]/.test(text);
+      if (hasIrregularWidth) return undefined;
       const style = codes.join(';');
       for (const character of text) cells.push({ text: character, style });
     } else if (getEndCode(code) !== undefined) codes.push(code);
-    else if ([22, 27, 39].includes(code)) codes = codes.filter((each) => getEndCode(each) !== code);
+    else if (END_CODES.includes(code)) codes = codes.filter((each) => getEndCode(each) !== code);
     else return undefined;
   }
   return cells;

@@ -3,7 +3,7 @@
  */
 import { displayWidth, wrap } from './width.ts';
 
-/** Unlimited for a file or a pipe. */
+/** One column less than the terminal, so that it never wraps a full line by itself. Unlimited for a file or a pipe. */
 export const getLineWidth = ({ isTTY, columns }: { isTTY?: boolean; columns?: number }): number =>
   isTTY === true ? (columns || 80) - 1 : Number.POSITIVE_INFINITY;
 
@@ -23,7 +23,7 @@ const SHELL_SYNTAX = /^ *(?:[./~]|(?:etcd-wizard|env|\w+ctl) )| (?:--?\w|[./~$"'
 /** Commands, paths and settings stay on one line, so that they can be copied. */
 const isForCopying = (line: string): boolean => STARTS_LIKE_CODE.test(line) && !SENTENCE_OR_TABLE.test(line);
 
-/** Whether a next step of an error is a command, a flag or a line of a profile, as opposed to a sentence. */
+/** Whether a step that an error suggests is a command, a flag or a line of YAML, as opposed to a sentence. */
 export const isCommand = (step: string): boolean => isForCopying(step) || FLAG_OR_YAML.test(step);
 
 /** Whether the text is a program with arguments, as opposed to a path, a line of a file, or a phrase in lower case. */
@@ -32,13 +32,15 @@ export function isShellCommand(text: string): boolean {
   return isForCopying(text) && HAS_ARGUMENTS.test(text) && SHELL_SYNTAX.test(text);
 }
 
-/** Breaks at words, with a hanging indent. Words that are longer than a line stay whole, too. */
+const HANGING_INDENT = 2;
+
+/** Breaks at spaces, with a hanging indent. Commands, and words that are longer than a line, stay whole. */
 export const wrapLines = (lines: readonly string[], cells: number): string[] =>
   lines.flatMap((line) => {
     if (displayWidth(line) <= cells || isForCopying(line)) return [line];
     const text = line.trimStart();
-    const lead = line.length - text.length;
-    return wrap(text, cells - lead - 2, { breaksWords: false }).map((each, row) =>
-      `${' '.repeat(lead + (row > 0 ? 2 : 0))}${each}`.trimEnd(),
+    const indent = line.length - text.length;
+    return wrap(text, cells - indent - HANGING_INDENT, { breaksWords: false }).map((each, row) =>
+      `${' '.repeat(indent + (row > 0 ? HANGING_INDENT : 0))}${each}`.trimEnd(),
     );
   });

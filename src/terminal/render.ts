@@ -41,10 +41,10 @@ export interface RunningApp {
 }
 
 /**
- * Frames within this many milliseconds of a key or resize answer it, so they skip the refresh interval. Esc alone
- * takes 40 ms to detect.
+ * A frame within this many milliseconds of a key or resize counts as the response to it, and skips the refresh
+ * interval. The span allows for the Esc key, which takes 40 ms to detect.
  */
-const ANSWER_MS = 250;
+const INPUT_RESPONSE_MS = 250;
 const PASTE_ON = '\x1b[?2004h';
 const PASTE_OFF = '\x1b[?2004l';
 
@@ -53,7 +53,7 @@ export function renderApp(tree: ReactNode, options: AppOptions): RunningApp {
   const isFullScreen = capabilities.hasAlternateScreen && !options.keepLastFrame;
   const screen = new Screen(stdout, { synchronised: capabilities.canSynchronise, page: isFullScreen });
   const size = memoSize(stdout);
-  const resized = new Set<() => void>();
+  const resizeListeners = new Set<() => void>();
   const frames = createFrameScheduler(screen, capabilities.refreshMs);
   let isRestored = false;
   const receiver = new FrameReceiver(size, (frame) => {
@@ -66,8 +66,8 @@ export function renderApp(tree: ReactNode, options: AppOptions): RunningApp {
     isFullScreen,
     size,
     onResize: (listener) => {
-      resized.add(listener);
-      return () => resized.delete(listener);
+      resizeListeners.add(listener);
+      return () => resizeListeners.delete(listener);
     },
     noteInput: frames.noteInput,
     setCursor: frames.setCursor,
@@ -80,11 +80,11 @@ export function renderApp(tree: ReactNode, options: AppOptions): RunningApp {
   const onResize = () => {
     frames.noteInput();
     screen.resized();
-    for (const listener of [...resized]) listener();
+    for (const listener of [...resizeListeners]) listener();
     receiver.emit('resize');
   };
 
-  const release = bufferStderr(process.stderr);
+  const releaseStderr = bufferStderr(process.stderr);
   stdout.write(PASTE_ON);
   const restore = () => {
     if (isRestored) return;
@@ -98,7 +98,7 @@ export function renderApp(tree: ReactNode, options: AppOptions): RunningApp {
       stdout.write(PASTE_OFF);
     }
     if (stdin.isTTY && !stdin.destroyed) stdin.setRawMode(false);
-    release();
+    releaseStderr();
   };
   stdout.on('resize', onResize);
   process.on('exit', restore);
@@ -108,12 +108,13 @@ export function renderApp(tree: ReactNode, options: AppOptions): RunningApp {
     stdin,
     // Ink only uses the members that FrameReceiver has: size, resize events and write.
     stdout: receiver as unknown as NodeJS.WriteStream,
+    // In debug mode, Ink writes each whole frame at once, without throttling or cursor movements.
     debug: true,
     exitOnCtrlC: false,
     patchConsole: false,
     isScreenReaderEnabled: capabilities.hasScreenReader,
   });
-  // Draw the first screen now: loading further modules would delay the timer.
+  // Draw the first frame now: loading further modules would delay the scheduler's timer.
   frames.flush();
   const done = app.waitUntilExit().then(
     () => restore(),
@@ -151,10 +152,11 @@ function createFrameScheduler(screen: Screen, refreshMs: number) {
     schedule(next: string) {
       frame = next;
       const now = performance.now();
-      const due = drawnAt + (now - inputAt < ANSWER_MS ? FRAME_MS : refreshMs) - now;
+      const intervalMs = now - inputAt < INPUT_RESPONSE_MS ? FRAME_MS : refreshMs;
+      const delayMs = drawnAt + intervalMs - now;
       cancel();
       // Never draw at once: a new screen sets its keys and cursor in a second frame right after the first.
-      timer = setTimeout(flush, Math.max(0, due));
+      timer = setTimeout(flush, Math.max(0, delayMs));
     },
     noteInput() {
       inputAt = performance.now();
@@ -166,8 +168,8 @@ function createFrameScheduler(screen: Screen, refreshMs: number) {
 }
 
 /**
- * Output of others on standard error, such as Node's warnings, would break the frame. It is printed after the app has
- * closed.
+ * Holds back output on standard error, such as Node's warnings, which would break the frame. The returned function
+ * prints it.
  */
 function bufferStderr(stderr: NodeJS.WriteStream): () => void {
   if (!stderr.isTTY) return () => {};

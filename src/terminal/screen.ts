@@ -16,13 +16,14 @@ export interface CursorPosition {
   column: number;
 }
 
+/** After CSI: A, B and C move up, down and right; H goes home; K erases the line's rest, J all below, 2J the window. */
 const CSI = '\x1b[';
 const HIDE_CURSOR = `${CSI}?25l`;
 const SHOW_CURSOR = `${CSI}?25h`;
 /** Without line wrapping, a character that is wider than expected cannot push the frame down. */
 const NO_WRAP = `${CSI}?7l`;
 const WRAP = `${CSI}?7h`;
-/** Switches to the alternate screen and back; it has no scrollback. */
+/** The alternate screen has no scrollback, and leaving it brings the previous content back. */
 const ENTER_ALTERNATE_SCREEN = `${CSI}?1049h`;
 const LEAVE_ALTERNATE_SCREEN = `${CSI}?1049l`;
 /** Saves the cursor position: after the window shrinks there may be no row below it. */
@@ -64,15 +65,15 @@ export class Screen {
     if (lines.length < this.#lines.length) out += `${this.#goTo(lines.length)}${CSI}J`;
     const hasSameCursor = cursor?.row === this.#cursor?.row && cursor?.column === this.#cursor?.column;
     if (out === '' && hasSameCursor && this.#hasStarted) return;
-    const place = cursor !== undefined && cursor.row < lines.length ? cursor : undefined;
-    out += this.#goTo(place?.row ?? Math.min(lines.length, lastRow));
-    if (place !== undefined && place.column > 0) out += `${CSI}${place.column}C`;
+    const visibleCursor = cursor !== undefined && cursor.row < lines.length ? cursor : undefined;
+    out += this.#goTo(visibleCursor?.row ?? Math.min(lines.length, lastRow));
+    if (visibleCursor !== undefined && visibleCursor.column > 0) out += `${CSI}${visibleCursor.column}C`;
     const opening = this.#usesAlternateScreen && !this.#hasStarted ? `${ENTER_ALTERNATE_SCREEN}${CSI}2J${CSI}H` : '';
     const isCursorHidden = this.#hasStarted && this.#cursor === undefined;
     const prefix = opening + (isCursorHidden ? '' : HIDE_CURSOR) + NO_WRAP;
-    this.#write(prefix + out + WRAP + (place === undefined ? '' : SHOW_CURSOR));
+    this.#write(prefix + out + WRAP + (visibleCursor === undefined ? '' : SHOW_CURSOR));
     this.#lines = lines;
-    this.#cursor = place;
+    this.#cursor = visibleCursor;
     this.#hasStarted = true;
   }
 
@@ -83,13 +84,14 @@ export class Screen {
       return;
     }
     const columns = this.#sink.columns ?? 80;
-    const above = this.#lines
+    const rowsAboveCursor = this.#lines
       .slice(0, this.#row)
       .reduce((rows, line) => rows + Math.max(1, Math.ceil(measureLine(line) / columns)), 0);
-    // A part of a frame that no longer fits is already in the scrollback. tmux restores it in a larger window unless
-    // the window is cleared.
-    const erase = this.#lowestRow < (this.#sink.rows ?? 24) ? this.#eraseDown() : `${CSI}J`;
-    this.#write(`\r${above > 0 ? `${CSI}${above}A` : ''}${erase}`);
+    const fitsWindow = this.#lowestRow < (this.#sink.rows ?? 24);
+    // The top of a frame that no longer fits is already in the scrollback. tmux would bring it back in a larger window,
+    // unless the whole window is cleared.
+    const erase = fitsWindow ? this.#eraseDown() : `${CSI}J`;
+    this.#write(`\r${rowsAboveCursor > 0 ? `${CSI}${rowsAboveCursor}A` : ''}${erase}`);
     this.#forget();
   }
 
@@ -126,6 +128,7 @@ export class Screen {
     this.#lowestRow = 0;
   }
 
+  /** Returns the output that moves the cursor to the start of a row, with line feeds for rows that do not exist yet. */
   #goTo(row: number): string {
     const existing = Math.min(row, this.#lowestRow);
     const distance = existing - this.#row;
@@ -139,6 +142,7 @@ export class Screen {
   }
 
   #write(text: string): void {
+    // Mode 2026 is "synchronized update": the terminal shows the output between the two markers all at once.
     this.#sink.write(this.#synchronised ? `${CSI}?2026h${text}${CSI}?2026l` : text);
   }
 }

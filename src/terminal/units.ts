@@ -3,6 +3,9 @@
 import { t } from '../base/language.ts';
 import { formatMoment } from '../base/time.ts';
 
+/** The largest time that a JavaScript Date can hold. */
+const MAX_DATE_MS = 8.64e15;
+
 /** With at most one decimal. */
 export function formatBytes(value: number): string {
   const units = ['B', 'kB', 'MB', 'GB', 'TB'];
@@ -19,7 +22,7 @@ export function formatBytes(value: number): string {
 export const formatMillis = (value: number): string => `${value < 100 ? value.toFixed(1) : Math.round(value)} ms`;
 
 /** In UTC, such as "2026-11-21 14:02 UTC". @param at epoch milliseconds */
-export const formatTime = (at: number): string => (Math.abs(at) <= 8.64e15 ? formatMoment(at) : t`an invalid date`);
+export const formatTime = (at: number): string => (Math.abs(at) <= MAX_DATE_MS ? formatMoment(at) : t`an invalid date`);
 
 /** For example 0.3 s, 12 s or 2:05 min. */
 export function formatDuration(ms: number): string {

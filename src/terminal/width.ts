@@ -55,9 +55,10 @@ const UP_TO_LAST_SEPARATOR = /^.*[/,;:=@&](?=.)/;
 
 /** The first line of a word that is too long. It ends at a separator, if that fills at least a third of the line. */
 function breakWord(word: string, width: number): string {
+  // Takes at least one character, even if it is wider than the line.
   const head = take(word, width) || [...word].slice(0, 1).join('');
-  const [parts = ''] = UP_TO_LAST_SEPARATOR.exec(take(word, width)) ?? [];
-  return displayWidth(parts) * 3 >= width ? parts : head;
+  const [upToSeparator = ''] = UP_TO_LAST_SEPARATOR.exec(take(word, width)) ?? [];
+  return displayWidth(upToSeparator) * 3 >= width ? upToSeparator : head;
 }
 
 /**
@@ -67,9 +68,11 @@ function breakWord(word: string, width: number): string {
 export function wrap(text: string, width: number, { breaksWords = true } = {}): string[] {
   const lines: string[] = [];
   let line = '';
-  for (const spaced of text.split(' ')) {
+  for (const token of text.split(' ')) {
     let gap = ' ';
-    for (let word of HAS_CHINESE.test(spaced) ? (spaced.match(UNBREAKABLE_PIECES) ?? [spaced]) : [spaced]) {
+    // Chinese text is split further, into pieces that are joined without a gap.
+    const pieces = HAS_CHINESE.test(token) ? (token.match(UNBREAKABLE_PIECES) ?? [token]) : [token];
+    for (let word of pieces) {
       const joined = line === '' ? word : `${line}${gap}${word}`;
       gap = '';
       if (displayWidth(joined) <= width) {
