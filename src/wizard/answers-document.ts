@@ -12,7 +12,7 @@ export function buildAnswersDocument(answers: Answers): Record<string, unknown> 
     if (question.kind === 'names') return [];
     if (question.kind === 'hosts') return [[question.id, (answers.hosts ?? []).map(toProfileHost)]];
     const text = question.format(answers);
-    // A question with an answer is always written, even if it depends on a check that has not run yet. An empty answer
+    // An answer is always written, even if its question is asked only after a host or CA was inspected. An empty answer
     // is written only where reading the file back would otherwise apply a default.
     const isWritten = text !== '' || (asked.includes(question) && isEmptyIntended(question, answers));
     return isWritten ? [[question.id, toDocumentValue(question, text)]] : [];
@@ -22,6 +22,7 @@ export function buildAnswersDocument(answers: Answers): Record<string, unknown> 
 
 const CONTEXT = { takenNames: [] };
 
+/** The question has a default, and accepts an empty answer in its place. */
 const isEmptyIntended = (question: Question, answers: Answers): boolean =>
   question.default(answers, CONTEXT) !== '' && question.validate('', answers, CONTEXT) === undefined;
 

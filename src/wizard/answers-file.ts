@@ -61,9 +61,10 @@ export async function fillWizard(
     if (question.kind === 'review' || !listAskedQuestions(state.answers).includes(question)) continue;
     reached.add(question.id);
     const answer = given.get(question.id);
-    const download = question.id === 'archives' && answer === undefined && findUncheckedDownload(state.answers);
-    if (download && lookups.checkDownload)
-      state = reduce(state, { type: 'seenDownload', ...(await lookups.checkDownload(download)) });
+    // The default for the archives is an etcd release, so first check that it can be downloaded.
+    const releaseToCheck = question.id === 'archives' && answer === undefined && findUncheckedDownload(state.answers);
+    if (releaseToCheck && lookups.checkDownload)
+      state = reduce(state, { type: 'seenDownload', ...(await lookups.checkDownload(releaseToCheck)) });
     // Given DNS names are meant to be used, even if the hosts' own .local names would make the default "ip".
     if (question.id === 'addressing' && given.has('names') && hasDnsNames(state.answers.hosts))
       state = reduce(state, { type: 'type', id: 'addressing', text: 'dns' });
@@ -71,8 +72,9 @@ export async function fillWizard(
     const attempt =
       answer === undefined ? acceptDefault(atQuestion) : await applyAnswer(atQuestion, question, answer, lookups);
     warnings.push(...(attempt.warnings ?? []));
-    if (attempt.state.proposal !== atQuestion.proposal)
-      open.push({ id: question.id, label: question.label, why: attempt.state.proposal?.doubt ?? '' });
+    // A "proposal" is a selection from an imported host list, which the user has to confirm.
+    const hasNewProposal = attempt.state.proposal !== atQuestion.proposal;
+    if (hasNewProposal) open.push({ id: question.id, label: question.label, why: attempt.state.proposal?.doubt ?? '' });
     if (attempt.problems.length === 0) state = attempt.state;
     else if (answer === undefined)
       open.push({ id: question.id, label: question.label, why: attempt.problems[0]?.expected ?? '' });
@@ -82,7 +84,10 @@ export async function fillWizard(
   return { state: { ...state, current: open[0]?.id ?? 'review' }, problems, open, warnings };
 }
 
-/** A draft for continuing interactively at the first open question or CA check; it returns to the review afterwards. */
+/**
+ * Builds a draft with which the interactive wizard continues at the first unanswered question, or else at the check of
+ * the CA. The wizard returns to the review afterwards.
+ */
 export function toFilledDraft({ state, open }: FilledWizard): WizardDraft | undefined {
   const checks = listAskedQuestions(state.answers).flatMap(({ kind, id }) => (kind === 'check' ? [id] : []));
   const first = open[0]?.id ?? checks[0];
@@ -115,9 +120,9 @@ async function applyAnswer(
 ): Promise<Attempt> {
   if (question.kind === 'hosts') {
     const { hosts, problems, notes, proposal } = await readHostAnswers(value, lookups, lookups.hostSelection);
-    const found = problems.map((problem) => ({ expected: problem.expected, where: `${where}${problem.where}` }));
+    const hostProblems = problems.map((problem) => ({ expected: problem.expected, where: `${where}${problem.where}` }));
     const filled = { ...state, answers: { ...state.answers, hosts } };
-    if (found.length > 0) return { state, problems: found };
+    if (hostProblems.length > 0) return { state, problems: hostProblems };
     if (proposal !== undefined) return { state: { ...filled, proposal }, problems: [] };
     return { ...toAttempt(reduce(filled, { type: 'next', text: '' }), where), warnings: notes };
   }
@@ -144,7 +149,7 @@ function applyDnsNames(state: WizardState, value: unknown, where: string): Attem
         return line.trim() === '' ? [] : [[host.trim(), names]];
       });
   const problems: AnswerProblem[] = [];
-  let named = state;
+  let withNames = state;
   for (const [host, names] of entries) {
     const index = (state.answers.hosts ?? []).findIndex(({ name }) => name === host);
     const text = toAnswerText(names, 'list');
@@ -156,33 +161,34 @@ function applyDnsNames(state: WizardState, value: unknown, where: string): Attem
         expected: t`Expected a string or a list of strings.`,
       });
     else {
-      named = reduce(named, { type: 'editHost', index, field: 'dnsNames', text });
-      if (named.error !== undefined) problems.push({ where: `${where}.${host}`, value: text, expected: named.error });
+      withNames = reduce(withNames, { type: 'editHost', index, field: 'dnsNames', text });
+      if (withNames.error !== undefined)
+        problems.push({ where: `${where}.${host}`, value: text, expected: withNames.error });
     }
   }
-  return problems.length > 0 ? { state, problems } : toAttempt(reduce(named, { type: 'next', text: '' }), where);
+  return problems.length > 0 ? { state, problems } : toAttempt(reduce(withNames, { type: 'next', text: '' }), where);
 }
 
 /**
- * Reports answers to questions that were not asked. A question with a single choice accepts exactly that choice; any
- * other answer would be ignored silently.
+ * Reports answers to questions that were not asked, which would otherwise be ignored silently.
  */
 function findUnaskedAnswers(
   { answers, context }: WizardState,
   given: PresetAnswers,
   reached: ReadonlySet<QuestionId>,
-  before: readonly AnswerProblem[],
+  earlierProblems: readonly AnswerProblem[],
 ): AnswerProblem[] {
   return [...given].flatMap(([id, { value, where }]) => {
     const question = reached.has(id) ? undefined : ANSWERABLE_QUESTIONS.find((each) => each.id === id);
     if (question === undefined) return [];
+    // The question applies, but was skipped because it has a single choice. Only that choice is a valid answer.
     if (question.when(answers)) {
       const text = toAnswerText(value, question.kind) ?? '';
       const expected = question.validate(text, answers, context);
       return expected === undefined ? [] : [{ where, value: text, expected }];
     }
     // After a rejected answer it is unknown which questions would have been asked. An empty value is not an answer.
-    if (before.length > 0 || toAnswerText(value, question.kind) === '') return [];
+    if (earlierProblems.length > 0 || toAnswerText(value, question.kind) === '') return [];
     const [choice] = findEnablingChoices(question, answers, 1) ?? [];
     const condition = choice === undefined ? '' : t`, only with ${choice.id}: ${choice.value}`;
     return [{ where, expected: t`This question does not apply with these answers${condition}.` }];

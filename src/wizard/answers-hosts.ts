@@ -59,8 +59,9 @@ export async function readHostAnswers(
   );
   const entries = givenEntries.map((each, index) => ({ ...each, list: lists[index] }));
   const parsed = parseEntries(entries, {});
-  // Names are resolved only if nothing else is wrong, because a misread word may be a password.
-  const names = parsed.problems.every((each) => each.names) ? parsed.problems.flatMap((each) => each.names ?? []) : [];
+  // Names are resolved only if nothing else is wrong: a misread word may be a password, which must not reach DNS.
+  const lacksOnlyAddresses = parsed.problems.every((each) => each.names);
+  const names = lacksOnlyAddresses ? parsed.problems.flatMap((each) => each.names ?? []) : [];
   const resolved = names.length > 0 && resolveNames !== undefined && (await resolveInOrder(names, resolveNames));
   return { ...(resolved ? parseEntries(entries, resolved) : parsed), ...(proposal && { proposal }) };
 }
@@ -106,13 +107,14 @@ function addObject(entry: Record<string, unknown>, where: string, parsed: HostAn
     if (!SSH_FIELDS.includes(key)) report(`.ssh.${key}`, t`Unknown field; expected one of ${SSH_FIELDS.join(', ')}.`);
 
   const names = [entry.dnsNames ?? []].flat().map(toText).join(' ');
-  const base = parseHosts(`${toText(entry.address)} ${names}`.replace(/[,;\r\n]/g, ' '), parsed.hosts);
+  const parsedAsLine = parseHosts(`${toText(entry.address)} ${names}`.replace(/[,;\r\n]/g, ' '), parsed.hosts);
   // The host starts as a placeholder, and each field is then set as in the form, which reports its own problem.
-  const draft = base.hosts[parsed.hosts.length];
+  const draft = parsedAsLine.hosts[parsed.hosts.length];
   let hosts: HostAnswer[] = [
     ...parsed.hosts,
     { name: draft?.name ?? '-', address: draft?.address ?? '-', dnsNames: [], ssh: {} },
   ];
+  // Each entry: the field, its given value (undefined skips the field), and the text to enter for it.
   const fields: [HostField, unknown, string][] = [
     ['address', entry.address ?? '', toText(entry.address)],
     ['name', entry.name, toText(entry.name)],
@@ -126,13 +128,14 @@ function addObject(entry: Record<string, unknown>, where: string, parsed: HostAn
     if (outcome.ok) hosts = outcome.value;
     else report(`.${field}`, outcome.message);
   }
-  const paths = Object.entries(ssh).filter(([key]) => key === 'identityFile' || key === 'jump');
-  for (const [key, path] of paths) {
+  // The form has no fields for these two SSH settings, so they are validated and added here.
+  const sshExtras = Object.entries(ssh).filter(([key]) => key === 'identityFile' || key === 'jump');
+  for (const [key, path] of sshExtras) {
     const problem = validateWord(toText(path));
     if (problem !== undefined) report(`.ssh.${key}`, problem);
   }
   if (parsed.problems.length > earlierProblemCount) return;
-  const texts = Object.fromEntries(paths.map(([key, path]) => [key, toText(path)]));
+  const texts = Object.fromEntries(sshExtras.map(([key, path]) => [key, toText(path)]));
   parsed.hosts = hosts.map((host, index) =>
     index < parsed.hosts.length ? host : { ...host, ssh: { ...host.ssh, ...texts } },
   );
@@ -145,7 +148,10 @@ function formatLogin({ host, user, port }: Record<string, unknown>): string {
   return `${user === undefined ? '' : `${toText(user)}@`}${bracketed}${port === undefined ? '' : `:${toText(port)}`}`;
 }
 
-/** The profile's schema checks the rest when the profile is saved. */
+/**
+ * Rejects a value that ssh could take for an option, or that has control characters. The profile's schema checks the
+ * rest when the profile is saved.
+ */
 function validateWord(text: string): string | undefined {
   if (text.startsWith('-') || isHostile(text)) return t`This value is not allowed.`;
   return validateLine(text);

@@ -1,7 +1,7 @@
 /**
  * Hosts given by flags or an answers file may be a whole inventory, of which only some should run etcd. This file
- * applies
- * `--select-hosts` to such lists. Without that flag, it returns the proposal that the user has to confirm.
+ * applies `--select-hosts` to such lists. Without that flag, it returns a "proposal": a preselection that the user has
+ * to confirm.
  */
 import { t } from '../base/language.ts';
 import { joinNotes } from './host-lists/notes.ts';
@@ -13,7 +13,7 @@ import { abbreviate } from './hosts.ts';
 export interface SelectionOptions {
   /** Names, addresses and groups of the hosts to use. */
   selection?: readonly string[];
-  /** The user can confirm a list, so even a clear one is only proposed. */
+  /** The user is there to confirm a list, so even an unambiguous one is only proposed. */
   canReview?: boolean;
 }
 
@@ -30,16 +30,18 @@ export function selectFromLists(
   { selection, canReview }: SelectionOptions,
 ): SelectedLists {
   const read = given.map((list) => {
-    // A single host next to a list is an addition to it.
+    // A single typed host (scope "chosen") beside other entries is simply added. It is not a list to select from.
     const isList =
       list !== undefined &&
       !('problem' in list) &&
       (given.length === 1 || list.entries.length > 1 || list.scope !== 'chosen');
     const proposal = isList ? proposeHosts(list) : undefined;
-    return { list, proposal, isOpen: isList && proposal !== undefined && needsReview(list, proposal) };
+    return { list, proposal, isReviewable: isList && proposal !== undefined && needsReview(list, proposal) };
   });
   if (selection !== undefined) return applySelection(read, selection);
-  const listsToConfirm = read.filter(({ isOpen, proposal }) => isOpen && (canReview || proposal?.doubt !== undefined));
+  const listsToConfirm = read.filter(
+    ({ isReviewable, proposal }) => isReviewable && (canReview || proposal?.doubt !== undefined),
+  );
   return {
     lists: read.map((each) => (listsToConfirm.includes(each) ? EMPTY : each.list)),
     proposal: joinProposals(listsToConfirm.flatMap(({ proposal }) => proposal ?? [])),
@@ -48,11 +50,12 @@ export function selectFromLists(
 
 function applySelection(
   read: readonly { list: ListResult | undefined; proposal: HostProposal | undefined }[],
-  words: readonly string[],
+  selection: readonly string[],
 ): SelectedLists {
-  const results = read.map(({ proposal }) => proposal && selectByWords(proposal.candidates, words));
+  const results = read.map(({ proposal }) => proposal && selectByWords(proposal.candidates, selection));
   const candidates = results.flatMap((each) => each?.candidates ?? []);
-  const unknownWord = words.find((word) => !results.some((each) => each?.used.has(word)));
+  const unknownWord = selection.find((word) => !results.some((each) => each?.used.has(word)));
+  // The reason why the selection cannot be used: an unknown word, or a selected host with several possible addresses.
   const doubt =
     unknownWord === undefined
       ? describeOpenAddress(candidates)

@@ -19,7 +19,12 @@ export const isUrl = (source: string): boolean => /^[a-z][a-z0-9+.-]*:\/\//i.tes
 /** Separated by spaces or commas. Quotes and `\ ` protect a space: terminals insert them when a file is dropped. */
 function splitSources(text: string): string[] {
   const found = text.match(/(?:\\ |"[^"]*"|'[^']*'|[^\s,])+/g) ?? [];
-  return found.map((word) => word.replace(/\\ |"([^"]*)"|'([^']*)'/g, (all, a, b) => a ?? b ?? all.slice(1)));
+  return found.map((word) =>
+    word.replace(
+      /\\ |"([^"]*)"|'([^']*)'/g,
+      (escapedSpace, doubleQuoted, singleQuoted) => doubleQuoted ?? singleQuoted ?? escapedSpace.slice(1),
+    ),
+  );
 }
 
 function quoteSource(source: string): string {
@@ -35,11 +40,13 @@ interface NamedArchive {
 }
 
 function parseArchive(word: string): NamedArchive {
-  const [, typed, rest] = /^([A-Za-z0-9_]+)=(.*)$/s.exec(word) ?? [];
-  const source = rest ?? word;
+  const [, typedArch, afterPrefix] = /^([A-Za-z0-9_]+)=(.*)$/s.exec(word) ?? [];
+  const source = afterPrefix ?? word;
   const release = parseReleaseName(source);
   const arch =
-    typed === undefined ? release?.arch : getGoArch({ kernelArch: typed, packageArch: typed, userlandBits: 64 });
+    typedArch === undefined
+      ? release?.arch
+      : getGoArch({ kernelArch: typedArch, packageArch: typedArch, userlandBits: 64 });
   return { source, ...(arch !== undefined && { arch }), ...(release && { release }) };
 }
 
@@ -75,9 +82,9 @@ function validateArchive({ source, arch, release }: NamedArchive): string | unde
   const problem = validateLine(source) ?? (isUrl(source) ? validateArchiveUrl(source) : validatePath(source, EXAMPLE));
   if (problem !== undefined) return problem;
   const file = abbreviate(source.replace(/[?#].*$/, '').replace(/^.*[\\/]/, ''));
-  const [, foreign] = /-(darwin|windows)-/.exec(file) ?? [];
-  if (foreign !== undefined)
-    return t`"${file}" is for ${foreign === 'darwin' ? 'macOS' : 'Windows'}; the hosts need a Linux archive.`;
+  const [, otherSystem] = /-(darwin|windows)-/.exec(file) ?? [];
+  if (otherSystem !== undefined)
+    return t`"${file}" is for ${otherSystem === 'darwin' ? 'macOS' : 'Windows'}; the hosts need a Linux archive.`;
   if (!isUrl(source) && !/\.(tar\.gz|tgz)$/.test(source))
     return t`"${file}" is not a .tar.gz file; specify the downloaded archive, not its extracted contents.`;
   if (arch === undefined)
@@ -132,7 +139,7 @@ function groupHostsByArch({ hosts = [] }: Answers): { arch: string; hosts: strin
   return arches.map((arch) => ({ arch, hosts: hosts.filter((host) => host.arch === arch).map(({ name }) => name) }));
 }
 
-/** For example "one for each processor: arm64 (pi1, pi2), amd64 (pi3)". */
+/** Says which archives the hosts need, such as "one per architecture, arm64 (pi1, pi2), amd64 (pi3)". */
 export function describeNeededArchives(answers: Answers): string {
   const found = groupHostsByArch(answers).map(
     ({ arch, hosts }) => `${cleanLine(arch)}${isReleasedArch(arch) ? '' : t`, no release`} (${hosts.join(', ')})`,

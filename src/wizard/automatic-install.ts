@@ -16,22 +16,23 @@ import { findArchiveVersion } from './archives.ts';
 import type { Answers, DownloadCheck, Hint } from './types.ts';
 
 /**
- * Says why the hosts' packages should not be used. Undefined if they are fine or unavoidable, or no host has been
- * checked.
+ * Says why the distribution's etcd package should not be used on these hosts. Undefined if the package is fine, if no
+ * release could replace it, or if no host has been inspected yet.
  */
 function findObjection({ hosts = [] }: Answers): string | undefined {
   const sources = hosts.flatMap(({ etcd }) => etcd ?? []);
-  // An etcd from another source was installed deliberately, and 32-bit systems have only the package.
+  // "elsewhere": the user has deliberately installed an etcd that is not from the package.
   if (sources.some(({ from }) => from === 'elsewhere')) return undefined;
+  // Architectures without a release, such as 32-bit ones, have only the package.
   if (hosts.some(({ arch }) => arch !== undefined && !isReleasedArch(arch))) return undefined;
   if (sources.some(({ from }) => from === 'nowhere')) return t`Some hosts have no etcd package.`;
   const versions = sources.flatMap(({ version }) => version ?? []);
   const ratings = versions.map((version) => rateForNewCluster(version, hosts.length));
-  const poor = ratings.find(({ isRecommended }) => !isRecommended);
-  if (poor?.ended !== undefined)
-    return t`The hosts’ package, etcd ${poor.version}, is end-of-life and has known vulnerabilities.`;
-  if (poor !== undefined)
-    return t`The hosts’ package, etcd ${poor.version}, has a known bug. ${poor.faults[0]?.harm ?? ''}`;
+  const poorRating = ratings.find(({ isRecommended }) => !isRecommended);
+  if (poorRating?.ended !== undefined)
+    return t`The hosts’ package, etcd ${poorRating.version}, is end-of-life and has known vulnerabilities.`;
+  if (poorRating !== undefined)
+    return t`The hosts’ package, etcd ${poorRating.version}, has a known bug. ${poorRating.faults[0]?.harm ?? ''}`;
   if (compareMembers(versions) !== 'equal') return t`The hosts’ packages have different etcd versions.`;
   return versions.length < sources.length ? t`The hosts’ package version is not known yet.` : undefined;
 }
@@ -46,7 +47,7 @@ export function findBetterRelease(answers: Answers): string | undefined {
   return canUseRelease && findObjection(answers) !== undefined ? getOfferedRelease(answers) : undefined;
 }
 
-/** @returns the release that the hosts get because the default is not published */
+/** @returns the release that the hosts get instead of this program's default release, if that one is not published */
 export function findFallbackRelease(answers: Answers): string | undefined {
   const { install, archives = [] } = answers;
   const offered = getOfferedRelease(answers);
@@ -56,12 +57,13 @@ export function findFallbackRelease(answers: Answers): string | undefined {
 
 /** The release to check before it is offered: whether it can be downloaded, and whether it has a newer patch. */
 export function findUncheckedDownload(answers: Answers): string | undefined {
+  // `downloadProblem` is set once the check has run: it is empty if the download works.
   if (answers.downloadProblem !== undefined) return undefined;
   const asksForRelease = answers.install === 'archive' && answers.archives === undefined && !usesStaticPods(answers);
   return asksForRelease ? NEW_CLUSTER_RELEASE : findBetterRelease(answers);
 }
 
-/** Adds the result of that check. */
+/** Stores the result of the download check in the answers. */
 export const recordDownload = (answers: Answers, { release, problem }: DownloadCheck): Answers => ({
   ...answers,
   downloadProblem: problem,
@@ -81,13 +83,14 @@ export function describeAutomaticInstall(answers: Answers): string {
     : t`Using the package: etcd ${release} cannot be downloaded. ${downloadProblem} ${objection}`;
 }
 
+/** What "automatic" would install, whichever answer is chosen now. Undefined if the package is fine. */
 export function summarizeAutomaticInstall({ install: _chosen, ...answers }: Answers): string | undefined {
   const release = findBetterRelease(answers);
   if (release !== undefined) return t`etcd ${release}, downloaded by this computer`;
   return findObjection(answers) === undefined ? undefined : t`the distribution’s package`;
 }
 
-/** Why the answer "automatic" means what the review says. */
+/** Explains on the review screen what "automatic" installs, if there is an objection to the package. */
 function listAutomaticHints(answers: Answers): Hint[] {
   const { install = 'auto', downloadProblem = '' } = answers;
   if (install !== 'auto' || usesStaticPods(answers) || findObjection(answers) === undefined) return [];

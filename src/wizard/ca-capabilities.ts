@@ -10,17 +10,22 @@ import type { Answers } from './types.ts';
 export const isCaBundle = ({ caFile, caSeen }: Answers): boolean =>
   isPkcs12(caFile) && (caSeen === undefined || caSeen.keyFile === caFile);
 
-/** The key is a file of its own or part of the certificate's file. */
+/**
+ * The CA's key is available: in the PKCS#12 bundle, or as a file. With the signer "requests", others sign CSRs instead.
+ */
 export const hasCaKey = (answers: Answers): boolean => isCaBundle(answers) || answers.caSigner !== 'requests';
 
 /** This CA can sign an intermediate CA for etcd. */
 export const canIssueIntermediate = (answers: Answers): boolean =>
   hasCaKey(answers) && answers.caSeen?.mayHaveBelow !== false;
 
-/** A required client name disables etcd's JSON gateway, which Patroni needs. */
+/** Whether etcd may accept only certain certificate names. That disables its JSON gateway, which Patroni needs. */
 export const canRequireNames = ({ consumers = [] }: Answers): boolean => !consumers.includes('patroni');
 
-/** The safest use that works. */
+/**
+ * Proposes the safest use that works: an `intermediate` CA just for etcd; else `named`, where etcd accepts only certain
+ * names from the CA; else `shared`, where it accepts every certificate of the CA.
+ */
 export function proposeCaUse(answers: Answers): NonNullable<Answers['caUse']> {
   if (canIssueIntermediate(answers)) return 'intermediate';
   return hasCaKey(answers) && canRequireNames(answers) ? 'named' : 'shared';
@@ -37,7 +42,7 @@ export function getSharedUse(answers: Answers): 'named' | 'shared' | undefined {
   return use === 'named' || use === 'shared' ? use : undefined;
 }
 
-/** How an existing CA or a Vault mount is used, as the profile says it. */
+/** How an existing CA or a Vault mount is used, according to the profile. `dedicated`: it signs only for etcd. */
 export const readCaUse = ({ dedicated, allowedNames = {} }: NonNullable<ProfileFile['ca']>) => {
   if (dedicated) return 'dedicated';
   return allowedNames.client !== undefined && allowedNames.peer !== undefined ? 'named' : 'shared';

@@ -1,4 +1,4 @@
-/** Programs that will use the cluster, and the client certificates they need. */
+/** The "consumers": programs that will use the cluster, and the client certificates they need. */
 import { t } from '../base/language.ts';
 import { OWN_CLIENT } from '../profile/handoffs.ts';
 import { usesStaticPods } from '../profile/kubeadm.ts';
@@ -16,6 +16,7 @@ export const listConsumerChoices = ({ topology }: Answers): Choice[] => [
     value: 'kubeadm',
     label: 'kubeadm',
     detail: t`The API servers of a kubeadm cluster.`,
+    // "stacked": etcd runs on the control plane hosts of a kubeadm cluster.
     ...(topology === 'stacked' && { isRequired: true }),
   },
   { value: 'k3s', label: 'K3s', detail: t`K3s servers keep their state in this etcd.` },
@@ -30,11 +31,11 @@ export const listConsumerChoices = ({ topology }: Answers): Choice[] => [
 /** etcdctl comes first; before the question is answered, the defaults apply. */
 export function listConsumers(answers: Answers): Consumer[] {
   const { consumers = listDefaultConsumers(answers) } = answers;
-  const always = listConsumerChoices(answers).flatMap((each) => (each.isRequired ? each.value : []));
-  return CONSUMERS.filter((each) => always.includes(each) || consumers.includes(each));
+  const required = listConsumerChoices(answers).flatMap((each) => (each.isRequired ? each.value : []));
+  return CONSUMERS.filter((each) => required.includes(each) || consumers.includes(each));
 }
 
-/** The name of the client certificate that each consumer gets. */
+/** The name of the consumer's client certificate, as a list. It is empty for etcdctl, which uses `root`. */
 const listOwnClient = (consumer: Consumer): string[] => (consumer === 'etcdctl' ? [] : [OWN_CLIENT[consumer]]);
 
 /** `root` for the user, and one client for each consumer. */
@@ -46,8 +47,8 @@ export const listDefaultClients = (answers: Answers): string[] => [
 /** Consumers whose client certificate is not issued, such as "kubeadm (kube-apiserver-etcd-client)". */
 export function findConsumersWithoutClient(answers: Answers): string[] {
   const { certificates, clients } = answers;
-  const made = certificates === 'own' && clients !== undefined ? clients : listDefaultClients(answers);
+  const issuedClients = certificates === 'own' && clients !== undefined ? clients : listDefaultClients(answers);
   return listConsumers(answers).flatMap((each) =>
-    listOwnClient(each).flatMap((name) => (made.includes(name) ? [] : [`${each} (${name})`])),
+    listOwnClient(each).flatMap((name) => (issuedClients.includes(name) ? [] : [`${each} (${name})`])),
   );
 }

@@ -10,11 +10,12 @@ import type { HostAnswer, ResolvedNames } from './types.ts';
  */
 export function describeDnsMismatch({ address, dnsNames }: HostAnswer, resolved: ResolvedNames): string | undefined {
   for (const name of dnsNames) {
-    const found = resolved[name.toLowerCase()];
-    if (found === undefined || found.some((each) => each.toLowerCase() === address.toLowerCase())) continue;
-    return found.length === 0
+    const addresses = resolved[name.toLowerCase()];
+    const isNotLookedUp = addresses === undefined;
+    if (isNotLookedUp || addresses.some((each) => each.toLowerCase() === address.toLowerCase())) continue;
+    return addresses.length === 0
       ? t`${cleanLine(name)} does not resolve from this computer yet: create a DNS record for ${address} before setting up the hosts.`
-      : t`${cleanLine(name)} resolves to ${found.map(cleanLine).join(', ')} from this computer, not to ${address}.`;
+      : t`${cleanLine(name)} resolves to ${addresses.map(cleanLine).join(', ')} from this computer, not to ${address}.`;
   }
   return undefined;
 }

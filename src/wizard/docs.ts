@@ -15,9 +15,9 @@ export function renderQuestionsTable(): string {
 }
 
 function renderRow(question: Question): string {
-  const preset = question.default({}, CONTEXT);
+  const defaultText = question.default({}, CONTEXT);
   const reason = question.hint({});
-  const byDefault = question.defaultHelp ?? (preset === '' ? '' : renderCode(preset));
+  const byDefault = question.defaultHelp ?? (defaultText === '' ? '' : renderCode(defaultText));
   const why = [byDefault, escapeCell(reason)].filter((part) => part !== '').join('; ');
   return `| ${escapeCell(question.title)}${renderCondition(question)} | ${why} | ${renderFlag(question)} |`;
 }
@@ -29,6 +29,7 @@ function renderFlag({ id, choices }: Question): string {
 
 /** Such as " (with `--ca-source vault`)"; empty if the question is always asked. */
 function renderCondition(question: Question): string {
+  // Looks for at most two earlier choices that lead to this question.
   const choices = findEnablingChoices(question, {}, 2);
   if (choices === undefined) return ' (depending on earlier answers)';
   const flags = choices.map(({ id, value }) => `--${toFlagName(id)} ${value}`).join(' ');

@@ -29,10 +29,8 @@ export class DraftStore {
   }
 }
 
-/**
- * The shape of a draft, so that one that was edited manually or written by another version cannot break a screen. The
- * wizard validates the values again.
- */
+// The schemas below check only the shape of a draft, so that one that was edited manually or written by another version
+// cannot break a screen. The wizard validates the values again. `Answers` in types.ts describes the fields.
 const text = z.string();
 const foundCa = z.looseObject({ name: text, fingerprint: text, certFile: text, keyFile: text.optional() });
 const host = z.looseObject({
@@ -46,7 +44,7 @@ const host = z.looseObject({
   etcd: z.looseObject({ from: z.enum(['package', 'elsewhere', 'nowhere']), version: text.optional() }).optional(),
   addresses: z.array(z.looseObject({ address: text, interface: text })).optional(),
 });
-function getSchema({ kind }: Question): z.ZodType {
+function getAnswerSchema({ kind }: Question): z.ZodType {
   if (kind === 'number') return z.number();
   return MULTI_VALUE_KINDS.includes(kind) ? z.array(text) : text;
 }
@@ -54,7 +52,7 @@ const questionId = z.enum(QUESTIONS.map(({ id }) => id));
 const draftSchema = z.looseObject({
   version: z.literal(1),
   answers: z.looseObject({
-    ...Object.fromEntries(QUESTIONS.map((question) => [question.id, getSchema(question).optional()])),
+    ...Object.fromEntries(QUESTIONS.map((question) => [question.id, getAnswerSchema(question).optional()])),
     hosts: z.array(host).optional(),
     archives: z.array(z.looseObject({ arch: z.enum(RELEASED_ARCHES), source: text })).optional(),
     caSeen: z.looseObject({}).optional(),

@@ -22,7 +22,7 @@ export const listFailedHosts = (
 export function askAboutFailed(failed: readonly FailedHost[]): { title: string; choices: Choice[] } {
   const names =
     failed.length > 3 ? formatCount(failed.length, 'host') : formatList(failed.map(({ host }) => host.name));
-  const [one, several] = failed.every(({ isUnreachable }) => isUnreachable)
+  const [singularTitle, pluralTitle] = failed.every(({ isUnreachable }) => isUnreachable)
     ? [
         t`${names} is not responding: retry, remove it, or continue?`,
         t`${names} are not responding: retry, remove them, or continue?`,
@@ -32,7 +32,7 @@ export function askAboutFailed(failed: readonly FailedHost[]): { title: string; 
         t`Could not check ${names}: retry, remove them, or continue?`,
       ];
   return {
-    title: failed.length === 1 ? one : several,
+    title: failed.length === 1 ? singularTitle : pluralTitle,
     choices: [
       { value: 'retry', label: t`retry`, detail: t`Connect again.` },
       { value: 'remove', label: t`remove`, detail: t`Take ${names} off the list.` },
@@ -41,7 +41,7 @@ export function askAboutFailed(failed: readonly FailedHost[]): { title: string; 
   };
 }
 
-/** From the last host to the first, so that the indexes stay valid. */
+/** Returns the actions that remove the failed hosts, from the last to the first, so that the indexes stay valid. */
 export const removeFailed = (hosts: readonly HostAnswer[], failed: readonly FailedHost[]): WizardAction[] =>
   hosts
     .flatMap((each, index): WizardAction[] =>

@@ -9,17 +9,17 @@ import { abbreviate } from './hosts.ts';
 /** Same limit as in the profile. */
 const MAX_LENGTH = 1024;
 
-/** Terminals insert a dropped file in quotes or with `\ ` for a space. */
+/** Undoes what terminals add to the path of a dropped file: `file://`, quotes, or `\ ` for a space. */
 export function normalizePath(text: string): string {
   const trimmed = text.trim().replace(/^file:\/\/(?:\/(?=[a-z]:))?/i, '');
-  const [, , quoted] = /^(['"])(.*)\1$/.exec(trimmed) ?? [];
+  const [, _quoteMark, quoted] = /^(['"])(.*)\1$/.exec(trimmed) ?? [];
   return quoted?.trim() ?? (isWindows() ? trimmed : trimmed.replace(/\\ /g, ' '));
 }
 
 /** A profile is used from any folder, so a relative path is stored as an absolute one. */
 export const toFullPath = (path: string): string => (path === '' || isFullPath(path) ? path : resolve(path));
 
-/** What the questions for one file have in common. */
+/** The fields shared by all questions that ask for a file. `echo` shows how a relative path will be stored. */
 export const PATH_QUESTION = {
   isPath: true,
   echo(text: string): string | undefined {

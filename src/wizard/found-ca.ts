@@ -1,4 +1,4 @@
-/** Offers CAs found at kubeadm's path on the hosts or this machine. */
+/** Offers the CAs that were found where kubeadm keeps its etcd CA, on the hosts or on this computer (`caHere`). */
 
 import { cleanLine } from '../base/clean.ts';
 import { t } from '../base/language.ts';
@@ -17,7 +17,7 @@ export interface OfferedCa {
   ca: FoundCa;
 }
 
-/** Lists each CA once, at the place where its key is if there is one. */
+/** Lists each CA once. Of several hosts that have the same CA, one that also has its key is preferred. */
 export function listOfferedCas({ hosts = [], caHere }: Answers): OfferedCa[] {
   const all: OfferedCa[] = [
     ...(caHere === undefined ? [] : [{ at: '', ca: caHere }]),
@@ -50,7 +50,7 @@ export const listFoundCaChoices = (answers: Answers): Choice[] =>
   listOfferedCas(answers).map(({ at, host, ca }) => ({
     value: `${PREFIX}${at}`,
     label: t`the CA on ${host ?? t`this computer`}`,
-    // A profile that has not run yet knows no fingerprint.
+    // The fingerprint is empty for a CA from a profile that has never been applied.
     detail:
       ca.fingerprint === ''
         ? cleanLine(ca.certFile)

@@ -12,7 +12,7 @@ export interface ConvertedProfile {
   dropped: string[];
 }
 
-/** Values that a run recorded in the profile are not answers. */
+/** Reads the answers from a profile. It ignores values that a run recorded there, such as the cluster token. */
 export function buildAnswers(file: ProfileFile): ConvertedProfile {
   let answers: Answers = { caSeen: ASSUMED_CA };
   for (const question of QUESTIONS)
@@ -20,7 +20,10 @@ export function buildAnswers(file: ProfileFile): ConvertedProfile {
   return { answers: { ...answers, caSeen: undefined }, dropped: findDroppedFields(file, answers) };
 }
 
-/** Answers cannot hold a client's limits, and with only its name it would get full access to the new cluster. */
+/**
+ * Removes the clients with limited access. Answers hold only a client's name, so it would get full access to the new
+ * cluster.
+ */
 export function omitLimitedClients(file: ProfileFile): { file: ProfileFile; omitted: string[] } {
   const all = file.certificates?.clients ?? [];
   const omitted = all.flatMap(({ commonName, access }) => (access ? [commonName] : []));
@@ -29,7 +32,10 @@ export function omitLimitedClients(file: ProfileFile): { file: ProfileFile; omit
   return { file: { ...file, certificates: { ...file.certificates, clients } }, omitted };
 }
 
-/** The wizard learns from the certificate whether the CA has a chain; assume that it has one. */
+/**
+ * Stands in for the CA's certificate, which is not read here. With these values, the questions about a chain and an
+ * intermediate CA apply, so their answers are read from the profile.
+ */
 const ASSUMED_CA: CaFacts = { name: '', selfSigned: false, mayHaveBelow: true };
 
 function readAnswer(question: Question, file: ProfileFile, answers: Answers): Partial<Answers> {
@@ -65,13 +71,14 @@ function pickClonedSettings(file: ProfileFile, dropped: readonly string[]): Prof
   const { name, etcd = {}, snapshots, certificates } = file;
   const clients = certificates?.clients ?? [];
   const hasClientFields = clients.some(({ access, anonymous }) => access !== undefined || anonymous);
-  const isOwnFolder = (value: unknown) => typeof value === 'string' && value.split('/').includes(name);
-  const fields = CLONED_FIELDS.filter((field) => dropped.includes(`etcd.${field}`) && !isOwnFolder(etcd[field]));
+  // A path that contains the cluster's name belongs to the original cluster.
+  const isOriginalsFolder = (value: unknown) => typeof value === 'string' && value.split('/').includes(name);
+  const fields = CLONED_FIELDS.filter((field) => dropped.includes(`etcd.${field}`) && !isOriginalsFolder(etcd[field]));
   const { copies: _copies, ...backups } = snapshots ?? {};
   return {
     etcd: Object.fromEntries(fields.map((field) => [field, etcd[field]])),
     ...(hasClientFields && { certificates: { clients } }),
-    // `snapshots: {}` turns daily backups on, but the wizard leaves out empty sections.
+    // `snapshots: {}` means daily backups. The interval is spelled out, because the wizard drops empty sections.
     ...(snapshots && { snapshots: { every: '1d', ...backups } }),
   };
 }
@@ -86,7 +93,7 @@ export function buildCloneDraft(
 ): { draft: WizardDraft; dropped: string[] } {
   const { answers, dropped } = buildAnswers(file);
   const { caSource, caUse, vaultUse } = answers;
-  // A script that accepts the table of names expects the original's extra names in it.
+  // Prefilled texts. A script that pipes its answers expects the original's extra names in the table of SANs.
   const typed = Object.fromEntries(
     QUESTIONS.filter(({ id }) => TO_CONFIRM.includes(id) || (isPiped && id === 'sanTable'))
       .map((question) => [question.id, question.format(answers)])
@@ -103,7 +110,7 @@ export function buildCloneDraft(
     // This CA or mount already signs for the original cluster.
     ...(caUse === 'dedicated' ? (['caUse'] as const) : []),
     ...(vaultUse === 'dedicated' ? (['vaultUse'] as const) : []),
-    // A CA on a host of the original cluster has no answer.
+    // The source is undefined if the CA's files are on a host of the original cluster.
     ...(caSource === undefined ? (['caSource'] as const) : []),
   ];
   const cloned = pickClonedSettings(file, dropped);
@@ -156,9 +163,9 @@ function findDroppedFields(file: ProfileFile, answers: Answers): string[] {
   const lostFields = [...flattenValues(rest)].flatMap(([path, value]) => {
     const field = path.replace(/\[\d+\]/g, '[]');
     const losslessValues = LOSSLESS_VALUES[field];
-    return rebuiltValues.get(path) === value || losslessValues === 'recorded' || losslessValues?.includes(value)
-      ? []
-      : [shortenField(field)];
+    const isKept =
+      rebuiltValues.get(path) === value || losslessValues === 'recorded' || losslessValues?.includes(value);
+    return isKept ? [] : [shortenField(field)];
   });
   const hasConsumerHosts = consumers.some(
     (each) => typeof each !== 'string' && (each.hosts?.length || each.members?.length),
@@ -167,7 +174,8 @@ function findDroppedFields(file: ProfileFile, answers: Answers): string[] {
 }
 
 /**
- * Reports `etcd.extraArgs` once instead of each of its flags. A client's name is kept, so its other fields are named.
+ * Shortens a path to two parts, so that `etcd.extraArgs` is reported once instead of each of its flags. A client's
+ * fields keep three parts: the client itself is not dropped, only that field.
  */
 function shortenField(field: string): string {
   const depth = field.startsWith('certificates.clients[]') ? 3 : 2;

@@ -28,9 +28,9 @@ import type { HostAnswer, ResolvedNames } from './types.ts';
 export interface ParsedHosts {
   hosts: HostAnswer[];
   /**
-   * Entries that are no hosts. Messages never quote them: they may contain a password.
-   * line: as typed, for correction; empty if it is not a typed line. name: a DNS name used as the address that has not
-   * been resolved yet.
+   * The rejected entries. Messages never quote them, because they may contain a password. `line`: the text as typed,
+   * for correction; empty if it came from a file. `name`: a DNS name, used as the address, that still has to be
+   * resolved. `place`: such as "Line 3".
    */
   failed: { line: string; message: string; name?: string; place?: string }[];
   /** Which hosts of the list were left out. */
@@ -59,6 +59,7 @@ export function parseHosts(
 }
 
 function applyPreselection(list: ListResult): ListResult {
+  // The scope "chosen" means that the user has picked these very hosts, so there is nothing to preselect.
   const proposal = 'problem' in list || list.scope === 'chosen' ? undefined : proposeHosts(list);
   if (proposal === undefined) return list;
   const { candidates, doubt, summary, note } = proposal;
@@ -69,11 +70,11 @@ function applyPreselection(list: ListResult): ListResult {
 export const findUnresolvedNames = (list: string | ListResult, existing: readonly HostAnswer[]): string[] =>
   listUnresolvedNames(parseHosts(list, existing));
 
-/** Empty while any entry is invalid: another entry may be a password that looks like a name. */
+/** The DNS names to resolve. Empty while any entry is invalid: a misread password must not be sent to a DNS server. */
 export const listUnresolvedNames = ({ failed }: Pick<ParsedHosts, 'failed'>): string[] =>
   failed.some(({ name }) => name === undefined) ? [] : [...new Set(failed.flatMap(({ name }) => name ?? []))];
 
-/** One sentence for all entries that are no hosts; undefined if there are none. */
+/** Describes the first rejected entry, preferring an invalid one to an unresolved name. Undefined if there are none. */
 export function describeFailures(failed: ParsedHosts['failed']): string | undefined {
   const first = failed.find(({ name }) => name === undefined) ?? failed[0];
   if (first?.place === undefined) return first?.message;
@@ -89,18 +90,18 @@ function addEntries(
   const entries = distinguishEntries(listed, existing);
   const hosts = [...existing];
   const failed: ParsedHosts['failed'] = [];
-  const hasLines = new Set(entries.map(({ line }) => line)).size > 1;
+  const hasSeveralLines = new Set(entries.map(({ line }) => line)).size > 1;
   const names = entries.flatMap(({ host }) => ('problem' in host ? [] : (host.name ?? [])));
   const renamed: string[] = [];
   for (const [index, { host, text = '', line, hasUnusableName }] of entries.entries()) {
     const outcome = validateEntry({ host, text }, hosts, names, resolved);
     if (outcome.ok) {
-      const isNamed = 'name' in host && host.name === outcome.value.name;
-      hosts.push(marksUnnamed && !isNamed ? { ...outcome.value, isUnnamed: true } : outcome.value);
+      const keepsGivenName = 'name' in host && host.name === outcome.value.name;
+      hosts.push(marksUnnamed && !keepsGivenName ? { ...outcome.value, isUnnamed: true } : outcome.value);
       if (hasUnusableName) renamed.push(`${outcome.value.name}=${outcome.value.address}`);
       continue;
     }
-    const place = hasLines && line !== undefined ? t`Line ${line}` : t`Host ${existing.length + index + 1}`;
+    const place = hasSeveralLines && line !== undefined ? t`Line ${line}` : t`Host ${existing.length + index + 1}`;
     failed.push({
       line: text,
       message: outcome.message,
@@ -127,9 +128,14 @@ function validateEntry(
 ): Result<HostAnswer> {
   if ('problem' in host) return fail(host.problem);
   const isTyped = text !== '';
-  if (isTyped && isThisComputer(host)) return toOwnHost(host, hosts, resolved);
-  const login = isTyped ? hosts.at(-1)?.ssh.user : undefined;
-  return toHostAnswer({ ...host, name: host.name ?? pickFreeName(hosts, reservedNames) }, hosts, resolved, login);
+  if (isTyped && isThisComputer(host)) return toLocalHost(host, hosts, resolved);
+  const inheritedUser = isTyped ? hosts.at(-1)?.ssh.user : undefined;
+  return toHostAnswer(
+    { ...host, name: host.name ?? pickFreeName(hosts, reservedNames) },
+    hosts,
+    resolved,
+    inheritedUser,
+  );
 }
 
 /**
@@ -155,8 +161,9 @@ const isThisComputer = ({ address, ssh }: ListedHost): boolean =>
 /**
  * Turns "localhost" into a host with this computer's network address. It does not take the login of the host before it.
  */
-function toOwnHost(host: ListedHost, hosts: readonly HostAnswer[], resolved: ResolvedNames): Result<HostAnswer> {
+function toLocalHost(host: ListedHost, hosts: readonly HostAnswer[], resolved: ResolvedNames): Result<HostAnswer> {
   const found = resolved[THIS_COMPUTER];
+  // A failure with a `name` asks the caller to resolve that name and try again.
   if (found === undefined) return { ok: false, message: validateAddress(host.address) ?? '', name: THIS_COMPUTER };
   const address = pickReachableAddress(found);
   if (address === undefined) return fail(t`This computer cannot be a host: it needs Linux and a network address.`);
@@ -168,7 +175,7 @@ function toHostAnswer(
   { name, address: typed, dnsNames = [], zone, ssh = {} }: ListedHost,
   hosts: readonly HostAnswer[],
   resolved: ResolvedNames,
-  login: string | undefined,
+  inheritedUser: string | undefined,
 ): Result<HostAnswer> {
   if (hosts.length >= MAX_HOSTS) return fail(t`More than ${MAX_HOSTS} hosts; etcd works best with 3, 5 or 7.`);
   if (name !== undefined && !MEMBER_NAME.test(name)) return fail(NAME_EXPECTED);
@@ -182,7 +189,7 @@ function toHostAnswer(
     address: address.value,
     dnsNames: [...new Set(dnsNames)],
     ...(zone !== undefined && { zone }),
-    ssh: Object.fromEntries(Object.entries({ user: login, ...ssh }).filter(([, value]) => value !== undefined)),
+    ssh: Object.fromEntries(Object.entries({ user: inheritedUser, ...ssh }).filter(([, value]) => value !== undefined)),
   };
   const clash = findClash(host, hosts);
   return clash === undefined ? succeed(host) : fail(clash);

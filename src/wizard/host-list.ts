@@ -13,9 +13,12 @@ import { editHost } from './hosts.ts';
 import { importHosts } from './import.ts';
 import type { WizardAction, WizardState } from './types.ts';
 
-/** Rejected lines stay in the input field with the error. */
+/**
+ * Applies one action to the host list. Every action ends a pending "proposal", the preselection from an imported list
+ * that the user is reviewing. Rejected lines stay in the input field with the error.
+ */
 export function changeHosts(
-  { proposal: _answered, ...state }: WizardState,
+  { proposal: _proposal, ...state }: WizardState,
   action: Extract<
     WizardAction,
     { type: 'addHosts' | 'dropProposal' | 'importHosts' | 'editHost' | 'removeHost' | 'moveHost' }
@@ -36,6 +39,7 @@ export function changeHosts(
       const typedMeanwhile =
         action.resolved === undefined ? '' : getTypedSince(state.typed.hosts ?? '', action.typed ?? action.text);
       const proposal = findProposal(typeof list === 'string' ? readList(list) : list);
+      // A script that pipes its answers cannot review a proposal.
       if (proposal !== undefined && !state.context.isPiped)
         return {
           ...clearError(state),
@@ -79,7 +83,7 @@ export function findProposal(list: ListResult): HostProposal | undefined {
   return proposal !== undefined && needsReview(list, proposal) ? proposal : undefined;
 }
 
-const getTypedSince = (now: string, then: string): string =>
-  (now.startsWith(then) ? now.slice(then.length) : now).trim();
+const getTypedSince = (currentText: string, submittedText: string): string =>
+  (currentText.startsWith(submittedText) ? currentText.slice(submittedText.length) : currentText).trim();
 
 export const clearError = ({ error: _error, notice: _notice, ...state }: WizardState): WizardState => state;

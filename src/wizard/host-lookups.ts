@@ -28,12 +28,12 @@ export const needsLookup = (text: string, hosts: readonly HostAnswer[]): boolean
 /** Reads a list in any form, also from the file that the text names. */
 export async function readAnyList(text: string, readHostFile: HostLookups['readHostFile'] | undefined) {
   const file = readHostFile && findHostFile(text);
-  const found = file === undefined ? { text } : await readHostFile?.(file);
-  if (found === undefined || 'problem' in found) return found ?? { entries: [], scope: 'chosen' as const };
-  return readListOrDocument(found.text);
+  const source = file === undefined ? { text } : await readHostFile?.(file);
+  if (source === undefined || 'problem' in source) return source ?? { entries: [], scope: 'chosen' as const };
+  return readListOrDocument(source.text);
 }
 
-/** @returns what `addHosts` needs beside the text */
+/** Reads the list and resolves its DNS names, for the wizard's `addHosts` action. */
 export async function lookUpHosts(
   text: string,
   hosts: readonly HostAnswer[],

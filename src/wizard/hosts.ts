@@ -10,7 +10,7 @@ import type { HostAnswer, HostField } from './types.ts';
 
 export const MAX_HOSTS = 99;
 
-/** name: a DNS name used as the address that has not been resolved yet. */
+/** A value or an error message. A failure has `name` if the address is a DNS name that still has to be resolved. */
 export type Result<T> = { ok: true; value: T } | { ok: false; message: string; name?: string };
 export const succeed = <T>(value: T): Result<T> => ({ ok: true, value });
 export const fail = (message: string): Result<never> => ({ ok: false, message });
@@ -46,6 +46,7 @@ export function validateAddress(address: string): string | undefined {
     return t`"${address}" works only on the host itself; type its network address.`;
   if (/^169\.254\.|^fe[89ab]/i.test(address))
     return t`"${address}" is a link-local address, which may change; give the host a static one.`;
+  // Multicast, reserved and broadcast addresses.
   if (/^(22[4-9]|2[3-5]\d)\.|^ff/i.test(address)) return t`"${address}" is not the address of a single host.`;
   return undefined;
 }
@@ -80,7 +81,7 @@ export function formatLogin({ address, ssh }: Pick<HostAnswer, 'address' | 'ssh'
   return `${user}${isIP(address) === 6 ? `[${address}]` : address}:${ssh.port}`;
 }
 
-/** The login of the same host with another user, as text of its field. */
+/** Formats the host's SSH login with a different user, as the text for the field "log in as". */
 export const formatOtherUser = ({ address, ssh: { host = address, port } }: HostAnswer, user: string): string =>
   formatLogin({ address: host, ssh: { user, port } });
 
@@ -107,7 +108,7 @@ export function editHost(
   return clash === undefined ? succeed(hosts.with(index, changed.value)) : fail(clash);
 }
 
-/** As the host form and plain-text mode ask for them. */
+/** A host's fields, in the order in which the wizard asks for them. */
 export const HOST_FIELDS: readonly { field: HostField; label: string; placeholder: string }[] = [
   { field: 'name', label: t`name`, placeholder: t`member name, e.g. pi1` },
   { field: 'address', label: t`address`, placeholder: t`where etcd listens, e.g. 10.0.11.1` },
@@ -116,7 +117,7 @@ export const HOST_FIELDS: readonly { field: HostField; label: string; placeholde
   { field: 'zone', label: t`zone`, placeholder: t`none; e.g. az1, if hosts fail together` },
 ];
 
-/** Only address and login affect the connection test. */
+/** Identifies a host for the "probe", the wizard's SSH connection test. Only address and login affect that test. */
 export const getProbeKey = ({ address, ssh }: Pick<HostAnswer, 'address' | 'ssh'>): string =>
   JSON.stringify([address, ssh]);
 
@@ -167,8 +168,8 @@ function changeSsh(host: HostAnswer, text: string): Result<HostAnswer> {
   if (target !== '' && isIP(target) === 0 && !isDnsName(target))
     return fail(t`Expected an SSH login, such as pi@pi1.lan:22.`);
   const { host: _host, user: _user, port: _port, ...kept } = host.ssh;
-  const other = target === '' || target === host.address ? {} : { host: target };
-  return succeed({ ...clearProbeResults(host), ssh: { ...kept, ...other, ...ssh } });
+  const sshHost = target === '' || target === host.address ? {} : { host: target };
+  return succeed({ ...clearProbeResults(host), ssh: { ...kept, ...sshHost, ...ssh } });
 }
 
 /** `[user@]target[:port]`; IPv6 needs brackets before a port. */

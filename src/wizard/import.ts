@@ -4,9 +4,9 @@ import { findClash, MAX_HOSTS, pickFreeName, validateAddress } from './hosts.ts'
 import type { HostAnswer } from './types.ts';
 
 export interface ImportableHost {
-  /** For example ~/.ssh/config. */
+  /** Where the host was found, such as ~/.ssh/config. */
   from: string;
-  /** From the vendor prefix of its MAC address. */
+  /** The kind of hardware, from the vendor prefix of its MAC address. */
   model?: string;
   /** Jump host. */
   through?: string;
@@ -32,8 +32,8 @@ export function listOfferedHosts({ hosts }: ImportableHosts, present: readonly H
 }
 
 /**
- * Known hosts whose name or address starts with the typed text. They take its login.
- * @param typed if empty, all hosts of which more than the address is known
+ * Suggests known hosts whose name or address starts with the typed text. A typed `user@` becomes their SSH user. For
+ * empty text, it suggests every host that has a name or a known model.
  */
 export function suggestHosts(
   known: ImportableHosts,
@@ -42,10 +42,10 @@ export function suggestHosts(
 ): { host: HostAnswer; label: string; from?: string }[] {
   const [, user, text] = /^(?:([^\s@,=]+)@)?([^\s@,=]*)$/.exec(typed.trim().toLowerCase()) ?? [];
   if (text === undefined) return [];
-  const begins = ({ name, address, dnsNames, ssh }: HostAnswer) =>
+  const startsWithText = ({ name, address, dnsNames, ssh }: HostAnswer) =>
     [name, address, ssh.host ?? '', ...dnsNames].some((each) => each !== '' && each.toLowerCase().startsWith(text));
   return listOfferedHosts(known, present)
-    .filter(({ host, model }) => (text === '' ? host.name !== '' || model !== undefined : begins(host)))
+    .filter(({ host, model }) => (text === '' ? host.name !== '' || model !== undefined : startsWithText(host)))
     .map(({ host, model, from }) => ({
       // The source is omitted for a nameless host whose label already shows its model.
       ...((host.name !== '' || model === undefined) && { from }),
@@ -62,8 +62,8 @@ export function importHosts(
   const hosts = [...present];
   const refused: string[] = [];
   for (const each of chosen) {
-    const nameless = each.name === '' || hosts.some(({ name }) => name.toLowerCase() === each.name.toLowerCase());
-    const host: HostAnswer = nameless ? { ...each, name: pickFreeName(hosts), isUnnamed: true } : each;
+    const needsNewName = each.name === '' || hosts.some(({ name }) => name.toLowerCase() === each.name.toLowerCase());
+    const host: HostAnswer = needsNewName ? { ...each, name: pickFreeName(hosts), isUnnamed: true } : each;
     const problem = hosts.length >= MAX_HOSTS ? t`You can add at most ${MAX_HOSTS} hosts.` : findClash(host, hosts);
     if (problem === undefined) hosts.push(host);
     else refused.push(problem);

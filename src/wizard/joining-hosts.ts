@@ -9,13 +9,13 @@ import type { HostAnswer } from './types.ts';
 
 export interface JoiningHost {
   member: string;
-  /** Also as user@address:port. Absent: as in the profile. */
+  /** The address, or user@address:port. If absent, the profile's address for this member applies. */
   address?: string | undefined;
   dnsName?: string | undefined;
   details?: HostDetails | undefined;
 }
 
-/** What `--address` and `--dns-name` cannot say. */
+/** The settings of a host that the flags `--address` and `--dns-name` cannot express. */
 export type HostDetails = Pick<HostAnswer, 'dnsNames' | 'zone' | 'ssh'>;
 
 export function toJoiningHost(host: HostAnswer): JoiningHost {
@@ -54,12 +54,12 @@ export function describeMissingName({ addressing }: Addressed, hosts: readonly H
 }
 
 /**
- * The login with which a joining host's hostname is read. As in the run, it inherits its predecessor's user, key and
- * jump host.
+ * Builds the SSH login for reading a joining host's hostname. Like the login for the join itself, it inherits user, key
+ * and jump host from `predecessor`, an existing member.
  */
 export function toProbedHost(host: HostAnswer, predecessor: HostAnswer | undefined): HostAnswer {
   const { host: _host, port: _port, ...login } = predecessor?.ssh ?? {};
-  // Prompts and errors show this name. An IPv6 address is not a valid one.
+  // Prompts and errors show this name. An IPv6 address is not a valid name.
   const name = host.address.includes(':') ? 'new-member' : host.address;
   return { ...host, name, ssh: { ...login, ...host.ssh } };
 }

@@ -3,7 +3,10 @@ import { MEMBER_NAME } from '../profile/names.ts';
 import { pickFreeName } from './hosts.ts';
 import type { HostAnswer } from './types.ts';
 
-/** Defaults of OS images, which identify no machine, and the names of this computer and its client in a plan. */
+/**
+ * Default hostnames of OS images identify no machine. Plans use "controller" for this computer, and "root" for its
+ * client.
+ */
 const UNUSABLE = /^(localhost|raspberrypi|debian|ubuntu|dietpi|alpine|controller|root)$/i;
 
 const isSame = (one: string, other = ''): boolean => one.toLowerCase() === other.toLowerCase();
@@ -15,7 +18,10 @@ export function findDistinctHostname(host: HostAnswer, hosts: readonly HostAnswe
   return hosts.some((other) => other !== host && isSame(hostname, other.hostname)) ? undefined : hostname;
 }
 
-/** Names that the user gave stay. A host without a distinct name of its own keeps a generated one. */
+/**
+ * Renames each host that the user has not named (`isUnnamed`) to its hostname. If that is unusable or taken, the host
+ * gets a generated name such as pi2.
+ */
 export function applyHostnames(hosts: readonly HostAnswer[]): HostAnswer[] {
   const userGivenNames = hosts.filter(({ isUnnamed }) => !isUnnamed).map(({ name }) => name);
   const preferredNames = hosts.map((host) => {
@@ -23,7 +29,8 @@ export function applyHostnames(hosts: readonly HostAnswer[]): HostAnswer[] {
     const hostname = findDistinctHostname(host, hosts);
     return userGivenNames.some((name) => isSame(name, hostname)) ? undefined : hostname;
   });
-  // A generated name is kept, unless it is the host's unusable hostname or another host is about to get it.
+  // A host without a preferred name keeps its current one, unless that equals its rejected hostname or is about to go
+  // to another host.
   const decidedNames = hosts.map(({ name, hostname }, index) => {
     const isFree = ![hostname, ...preferredNames].some((other) => isSame(name, other));
     return preferredNames[index] ?? (isFree ? name : undefined);

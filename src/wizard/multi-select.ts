@@ -7,8 +7,11 @@ export const listChosen = (choices: readonly Choice[], text: string): Choice[] =
   choices.filter(({ value, isRequired }) => isRequired === true || splitWords(text).includes(value));
 
 export const toggleChoice = (choices: readonly Choice[], text: string, value: string): string => {
-  const now = listChosen(choices, text).map((each) => each.value);
-  return formatChoices(choices, now.includes(value) ? now.filter((each) => each !== value) : [...now, value]);
+  const chosenValues = listChosen(choices, text).map((each) => each.value);
+  return formatChoices(
+    choices,
+    chosenValues.includes(value) ? chosenValues.filter((each) => each !== value) : [...chosenValues, value],
+  );
 };
 
 const formatChoices = (choices: readonly Choice[], values: readonly string[]): string =>

@@ -31,7 +31,10 @@ export interface PresetAnswer {
 
 export type PresetAnswers = ReadonlyMap<QuestionId, PresetAnswer>;
 
-/** Accepts question ids in any spelling with the same letters. */
+/**
+ * Accepts question ids in any spelling with the same letters, such as `vault-address`. `where` turns a name into the
+ * form that messages show.
+ */
 export function parsePresetAnswers(
   entries: Iterable<readonly [name: string, value: unknown]>,
   where: (name: string) => string = (name) => name,
@@ -61,18 +64,20 @@ function describeUnknownQuestion(name: string): string {
 
 /**
  * Finds the fewest choices in other questions that make the wizard ask this one, by a breadth-first search.
- * @param most the largest number of choices to combine
+ * @param maxChoices the largest number of choices to combine
  */
 export function findEnablingChoices(
   question: Question,
   present: Answers,
-  most: number,
+  maxChoices: number,
 ): { id: QuestionId; value: string }[] | undefined {
+  // `after` is the index of the first question that may extend the combination, so that choices stay in asking order.
   type Combination = { answers: Answers; choices: { id: QuestionId; value: string }[]; after: number };
   let combinations: Combination[] = [{ answers: present, choices: [], after: 0 }];
-  for (let length = 0; length <= most; length++) {
+  for (let length = 0; length <= maxChoices; length++) {
     const found = combinations.find(({ answers }) => question.when(answers));
     if (found !== undefined) return found.choices;
+    // Extends each combination by every choice of every later question that applies.
     combinations = combinations.flatMap(({ answers, choices, after }) =>
       ANSWERABLE_QUESTIONS.slice(after).flatMap(({ id, kind, when, parse, ...other }, index) =>
         (kind === 'choice' && when(answers) ? (other.choices?.(answers) ?? []) : []).map(({ value }) => ({

@@ -1,6 +1,7 @@
 /**
  * The wizard as a pure state machine that all front ends share. It moves through the questions in order (sequence.ts).
- * From the review, the user can also edit one answer; the wizard then asks what has become open, and returns there.
+ * From the review, the user can also edit one answer; the wizard then asks the questions that are "open"
+ * (unanswered or no longer valid), and returns to the review.
  */
 
 import { t } from '../base/language.ts';
@@ -37,9 +38,9 @@ import { updateProposedValidity } from './validity.ts';
 export function startWizard(context: WizardContext = { takenNames: [] }, draft?: WizardDraft): WizardState {
   const first = context.isGuided ? 'hosts' : (QUESTIONS[0]?.id ?? 'review');
   const fresh: WizardDraft = { version: 1, answers: {}, answered: [], typed: {}, current: first };
-  const { answered, typed, current, editing = false, proposal, ...kept } = draft ?? fresh;
+  const { answered, typed, current, editing = false, proposal, ...restOfDraft } = draft ?? fresh;
   // The CA on this machine and access to etcd's releases are checked again at each start.
-  const { caHere: _caHere, downloadProblem: _problem, newestRelease: _release, ...savedAnswers } = kept.answers;
+  const { caHere: _caHere, downloadProblem: _problem, newestRelease: _release, ...savedAnswers } = restOfDraft.answers;
   // The user may have installed a missing kubelet in the meantime.
   if (savedAnswers.hosts) savedAnswers.hosts = savedAnswers.hosts.map(({ hasKubelet: _hasKubelet, ...host }) => host);
   const answers = context.caHere === undefined ? savedAnswers : { ...savedAnswers, caHere: context.caHere };
@@ -92,6 +93,7 @@ export const acceptCaFile = (state: WizardState, file: string, ca: CaFile): Wiza
 
 function recordCaFile(state: WizardState, { file, ca }: { file: string; ca: CaFile }): WizardState {
   const caSeen = ca === 'key' ? undefined : ca;
+  // A PKCS#12 file may only lack its passphrase, so it does not count as unreadable.
   const unreadableCa = caSeen === undefined && !isPkcs12(file) ? file : undefined;
   return { ...state, answers: { ...state.answers, caSeen }, unreadableCa };
 }
@@ -101,6 +103,7 @@ function accept(state: WizardState, typed: string): WizardState {
   const text = normalizeAnswer(question, typed, state.answers);
   const error = question.validate(text, state.answers, state.context);
   const redirect = question.choices?.(state.answers).find(({ value }) => value === text)?.nextQuestion;
+  // A choice such as "go back and change the address" fails validation on purpose, and leads to another question.
   if (error !== undefined && redirect !== undefined) return { ...state, current: redirect, error };
   if (error !== undefined) return { ...state, typed: { ...state.typed, [question.id]: text }, error };
   const { [question.id]: _accepted, ...remainingTyped } = state.typed;
@@ -160,6 +163,7 @@ function forward(state: WizardState): WizardState {
   }
   const sequence = listSequence(state);
   const at = sequence.findIndex((each) => each.id === state.current);
+  // The current question may not be part of the sequence, such as one that the guided wizard skips.
   const next = at < 0 ? findUnanswered(sequence, state) : sequence[at + 1];
   return next === undefined ? finish(state) : { ...state, current: next.id };
 }
@@ -171,7 +175,7 @@ const findUnanswered = (sequence: readonly Question[], { answered }: WizardState
 function openQuestion({ origin: _before, ...state }: WizardState, id: QuestionId): WizardState {
   const beforeEdit = { id, answers: state.answers, answered: state.answered };
   if (id !== 'review') return { ...state, current: id, editing: true, origin: state.current, beforeEdit };
-  // The user has seen the check, which takes no answer.
+  // The CA check takes no answer, so it counts as answered once the user has seen it.
   const isSeen = getQuestion(state).kind === 'check' && !state.answered.includes(state.current);
   return { ...state, answered: [...state.answered, ...(isSeen ? [state.current] : [])], current: id, editing: false };
 }
@@ -200,7 +204,7 @@ function undoIncompleteEdit(state: WizardState): WizardState {
 function back(state: WizardState): WizardState {
   const clearedState = clearError(state);
   const { isGuided } = state.context;
-  // A clone without hosts has nothing to return to.
+  // The draft of a cloned cluster starts in edit mode without hosts, and then has no page to return to.
   if (state.editing && isGuided)
     return state.answers.hosts === undefined ? clearedState : endEdit(undoIncompleteEdit(clearedState));
   // An edit returns to the review only if no question is open. Otherwise it goes to the previous question.
@@ -249,11 +253,11 @@ export function getFieldText(state: WizardState): string {
   if (typed !== undefined) return typed;
   const byDefault = question.default(state.answers, state.context);
   if (!state.answered.includes(question.id)) return byDefault;
-  const kept = question.format(state.answers);
+  const storedText = question.format(state.answers);
   // After other answers removed the chosen option, offer the default instead of silently selecting the first choice.
-  return question.kind === 'choice' && !question.choices?.(state.answers).some(({ value }) => value === kept)
+  return question.kind === 'choice' && !question.choices?.(state.answers).some(({ value }) => value === storedText)
     ? byDefault
-    : kept;
+    : storedText;
 }
 
 /** Text such as `pi@` or `10.0.` is still being typed, so it gets no error message before Enter. */
@@ -280,7 +284,7 @@ function describeUnreadableCa({ unreadableCa, answers, current }: WizardState): 
   return t`Cannot read a certificate from ${unreadableCa}${advice}.`;
 }
 
-/** Questions with a single choice are shown but cannot be edited. */
+/** The rows of the review screen. Questions with a single choice are shown but cannot be edited. */
 export function listReviewRows(state: WizardState) {
   const shown = applyOnlyChoices(acceptDefaults(state).answers);
   return QUESTIONS.filter((each) => !['review', 'check'].includes(each.kind) && each.when(shown)).map((each) => {

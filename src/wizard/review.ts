@@ -35,13 +35,13 @@ export const listHints = (answers: Answers): Hint[] => [
 
 function listHostHints(answers: Answers): Hint[] {
   const { hosts = [] } = answers;
-  const local = describeLocalNames(answers);
-  const even = describeEvenCount(hosts.length);
+  const mdnsWarning = describeLocalNames(answers);
+  const evenCountNote = describeEvenCount(hosts.length);
   const zones = findCriticalZones(hosts);
   return flatten([
-    local !== undefined && warn(local),
+    mdnsWarning !== undefined && warn(mdnsWarning),
     hosts.length === 2 && warn(t`2 members are less reliable than 1: if either is down, all writes fail. Use 1 or 3.`),
-    even !== undefined && note(even),
+    evenCountNote !== undefined && note(evenCountNote),
     hosts.length > 7 &&
       note(
         t`With ${hosts.length} members, every write waits for ${getQuorum(hosts.length)} of them; 3, 5 or 7 is typical.`,
@@ -50,10 +50,11 @@ function listHostHints(answers: Answers): Hint[] {
   ]);
 }
 
-/** Which version a package provides is only known after the hosts were checked. */
+/** Warns if etcd may be too old for kubeadm. A package's version is not known until the hosts are inspected. */
 function listVersionHints(answers: Answers): Hint[] {
   if (!listConsumers(answers).includes('kubeadm')) return [];
   const { install = 'auto', archives = [], etcdVersion } = answers;
+  // The oldest etcd version that the latest kubeadm accepts.
   const { latest } = KUBEADM_MINIMUM;
   const release = findBetterRelease(answers);
   const isVersionKnown = usesStaticPods(answers) || install === 'archive' || release !== undefined;
@@ -72,10 +73,10 @@ function listVersionHints(answers: Answers): Hint[] {
 function listKubeletHints(answers: Answers): Hint[] {
   if (!usesStaticPods(answers)) return [];
   const { caSource = 'self-signed', caUse } = answers;
-  const ownCa = caSource === 'self-signed' || (caSource === 'existing' && caUse === 'intermediate');
+  const isCaCreatedByWizard = caSource === 'self-signed' || (caSource === 'existing' && caUse === 'intermediate');
   return [
     note(
-      t`Each host needs a kubelet and a container runtime; certificates go to /etc/kubernetes/pki${ownCa ? t`, with one CA for clients and peers, as in kubeadm` : ''}.`,
+      t`Each host needs a kubelet and a container runtime; certificates go to /etc/kubernetes/pki${isCaCreatedByWizard ? t`, with one CA for clients and peers, as in kubeadm` : ''}.`,
     ),
   ];
 }
@@ -83,10 +84,12 @@ function listKubeletHints(answers: Answers): Hint[] {
 function listConsumerHints(answers: Answers): Hint[] {
   const { name = 'NAME' } = answers;
   const others = listConsumers(answers).filter((each) => each !== 'etcdctl');
-  const without = findConsumersWithoutClient(answers);
+  const withoutClient = findConsumersWithoutClient(answers);
   return flatten([
-    without.length > 0 &&
-      note(t`No client certificate is issued for ${without.join(', ')}, so it would have to share another client’s.`),
+    withoutClient.length > 0 &&
+      note(
+        t`No client certificate is issued for ${withoutClient.join(', ')}, so it would have to share another client’s.`,
+      ),
     others.length > 0 &&
       note(t`When etcd is up: ${others.map((each) => `etcd-wizard handoff ${each} ${name}`).join(', ')}.`),
   ]);
@@ -99,14 +102,14 @@ const listRenewalHints = ({ certificates, name = 'NAME' }: Answers): Hint[] =>
 
 function listCaHints(answers: Answers): Hint[] {
   const { caSource, caUse, vaultReady, vaultUse, name = 'NAME' } = answers;
-  const seen = caSource === 'existing' ? answers.caSeen : undefined;
+  const caFacts = caSource === 'existing' ? answers.caSeen : undefined;
   const isVault = caSource === 'vault';
   return flatten([
-    seen?.isLeaf &&
+    caFacts?.isLeaf &&
       warn(
         t`${answers.caFile} is a server or client certificate, not a CA. Use the certificate of the CA that signed it.`,
       ),
-    seen?.isLocked &&
+    caFacts?.isLocked &&
       caUse === 'intermediate' &&
       note(
         t`Without its passphrase, the CA file cannot be checked yet. If this CA has path length 0, it cannot sign a separate CA for etcd: use --ca-use named, or pass --ca-passphrase-file to check now.`,

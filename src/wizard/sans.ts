@@ -14,7 +14,7 @@ export interface SanHint extends Hint {
 
 /** Names and addresses that are added to every server certificate. */
 export const listExtraSans = ({ certificates, extraSans = [], sanTable = [] }: Answers): string[] => [
-  // With the default certificates an earlier answer to this question does not apply.
+  // `extraSans` is asked only for customized certificates ("own"). Otherwise, a leftover answer must be ignored.
   ...new Set([...(certificates === 'own' ? extraSans : []), ...sanTable]),
 ];
 
@@ -24,17 +24,18 @@ export const LOOPBACK: readonly string[] = ['localhost', '127.0.0.1', '::1'];
 /** The SANs of each host's certificates, for display. They must match the certificates that are issued later. */
 export function listSanRows(answers: Answers) {
   const { allowedClient, allowedPeer } = answers;
-  const kubeadm = usesStaticPods(answers);
-  const named = getSharedUse(answers) === 'named';
-  const allowed = (name: string | undefined) => (named && name !== undefined ? [name] : []);
+  const isKubeadm = usesStaticPods(answers);
+  // With a CA that also signs for others, etcd may require a certain name in each certificate.
+  const requiresName = getSharedUse(answers) === 'named';
+  const allowed = (name: string | undefined) => (requiresName && name !== undefined ? [name] : []);
   return (answers.hosts ?? []).map((host) => {
     // kubeadm adds the node's name, and loopback addresses to peer certificates.
-    const node = kubeadm && isDnsName(host.name) ? [host.name.toLowerCase()] : [];
+    const node = isKubeadm && isDnsName(host.name) ? [host.name.toLowerCase()] : [];
     const own = [host.address, ...host.dnsNames, ...node];
     return {
       host: host.name,
       server: [...new Set([...own, ...LOOPBACK, ...listExtraSans(answers), ...allowed(allowedClient)])],
-      peer: [...new Set([...own, ...(kubeadm ? LOOPBACK : []), ...allowed(allowedPeer)])],
+      peer: [...new Set([...own, ...(isKubeadm ? LOOPBACK : []), ...allowed(allowedPeer)])],
     };
   });
 }
@@ -43,7 +44,7 @@ export function listSanRows(answers: Answers) {
 export function listSanHints(answers: Answers): SanHint[] {
   const { hosts = [] } = answers;
   const rows = listSanRows(answers);
-  const found = hosts.flatMap(({ name, addresses = [] }, index): SanHint[] =>
+  const uncoveredHints = hosts.flatMap(({ name, addresses = [] }, index): SanHint[] =>
     addresses
       .filter(({ address }) => !rows[index]?.server.some((covered) => isSameName(covered, address)))
       .map(({ address, interface: device, listens }) =>
@@ -61,9 +62,9 @@ export function listSanHints(answers: Answers): SanHint[] {
       ),
   );
   return [
-    ...found.filter(({ severity }) => severity === 'warn'),
+    ...uncoveredHints.filter(({ severity }) => severity === 'warn'),
     ...listSharedNames(hosts),
-    ...found.filter(({ severity }) => severity === 'note'),
+    ...uncoveredHints.filter(({ severity }) => severity === 'note'),
   ];
 }
 

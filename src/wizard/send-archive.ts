@@ -6,14 +6,14 @@ import { parseArchives } from './archives.ts';
 import { changeSettings, openSettings } from './settings.ts';
 import type { DownloadCheck } from './types.ts';
 
-/** The question, for the app and for plain text. */
+/** The texts of the prompt, shared by the full-screen app and plain-text mode. */
 export const SEND_ARCHIVE = {
   description: t`This computer downloads the official etcd release and sends it over SSH, so the hosts need no internet.`,
   label: t`Version or file`,
   hint: t`If this computer is offline too, get the Linux archive and SHA256SUMS from github.com/etcd-io/etcd/releases, put both in one folder and type the path of the archive.`,
 };
 
-/** The version to put into the field, and why it is not the default. */
+/** Proposes the version to prefill, with a warning if it is a fallback because the default release is not published. */
 export async function proposeRelease(
   checkDownload: (version: string) => Promise<DownloadCheck>,
 ): Promise<{ version: string; warning?: string }> {

@@ -18,16 +18,17 @@ export const listAskedQuestions = (answers: Answers): Question[] => QUESTIONS.fi
 export function applyOnlyChoices(answers: Answers): Answers {
   let all = answers;
   for (const question of QUESTIONS) {
-    const [only, another] = question.choices?.(all) ?? [];
-    if (only !== undefined && another === undefined && question.when(all))
-      all = { ...all, ...question.parse(only.value, all) };
+    const [firstChoice, secondChoice] = question.choices?.(all) ?? [];
+    if (firstChoice !== undefined && secondChoice === undefined && question.when(all))
+      all = { ...all, ...question.parse(firstChoice.value, all) };
   }
   return all;
 }
 
 /** The guided wizard always starts with these questions. */
-const MAIN: readonly QuestionId[] = ['hosts', 'topology'];
+const FIRST_QUESTIONS: readonly QuestionId[] = ['hosts', 'topology'];
 
+/** The question's default is a name that the wizard generates, and the user has not answered it. */
 const isSkipped = ({ id, isGenerated }: Question, { answers, answered }: WizardState): boolean =>
   isGenerated?.(answers) === true && !answered.includes(id);
 
@@ -37,8 +38,8 @@ export function listSequence(state: WizardState): Question[] {
   if (!state.context.isGuided) return asked;
   const isShown = (each: Question) => (each.step === 'authority' && !isSkipped(each, state)) || needsUser(each, state);
   return [
-    ...MAIN.flatMap((id) => asked.find((each) => each.id === id) ?? []),
-    ...asked.filter((each) => !MAIN.includes(each.id) && isShown(each)),
+    ...FIRST_QUESTIONS.flatMap((id) => asked.find((each) => each.id === id) ?? []),
+    ...asked.filter((each) => !FIRST_QUESTIONS.includes(each.id) && isShown(each)),
   ];
 }
 
@@ -59,7 +60,7 @@ export function acceptDefaults(state: WizardState): Pick<WizardState, 'answers' 
   const isOpen = (question: Question, given: Answers): boolean =>
     question.kind !== 'review' && !answered.includes(question.id) && isAsked(question, given);
   const all = applyOnlyChoices(addDefaults(answers, isOpen, context));
-  // Generated names stay open, so that they follow a later change of the cluster's name.
+  // Questions with generated names do not count as answered, so that they follow a later change of the cluster's name.
   const accepted = listAskedQuestions(all).filter((each) => !isSkipped(each, state));
   return { answers: all, answered: accepted.map(({ id }) => id) };
 }
@@ -68,9 +69,9 @@ export function listSteps(
   state: Pick<WizardState, 'answers' | 'answered' | 'current'>,
 ): (WizardStep & { state: 'done' | 'now' | 'later' })[] {
   const asked = listAskedQuestions(state.answers);
-  const now = findQuestion(state.current)?.step;
+  const currentStep = findQuestion(state.current)?.step;
   return STEPS.filter((step) => asked.some((each) => each.step === step.id)).map((step) => {
-    if (step.id === now) return { ...step, state: 'now' };
+    if (step.id === currentStep) return { ...step, state: 'now' };
     const isDone = asked.filter((each) => each.step === step.id).every((each) => state.answered.includes(each.id));
     return { ...step, state: isDone ? 'done' : 'later' };
   });

@@ -17,9 +17,10 @@ export const FIXED: readonly QuestionId[] = ['name', 'topology', 'runtime', 'hos
 
 /** Builds a draft that opens at the review, with every answer that the profile has or implies. */
 export function openSettings(file: ProfileFile): WizardDraft {
-  const { answers: read } = buildAnswers(file);
-  const keepsValidity = read.caSource === 'self-signed' && file.certificates?.validityDays === undefined;
-  const known = { ...read, ...readFoundCa(file, read), ...(keepsValidity && { keepsValidity }) };
+  const { answers: fromProfile } = buildAnswers(file);
+  // A profile without `validityDays` keeps its shorter default, instead of the one for new self-signed clusters.
+  const keepsValidity = fromProfile.caSource === 'self-signed' && file.certificates?.validityDays === undefined;
+  const known = { ...fromProfile, ...readFoundCa(file, fromProfile), ...(keepsValidity && { keepsValidity }) };
   const given = Object.fromEntries(Object.entries(known).filter(([, value]) => value !== undefined)) as Answers;
   const answers = addDefaults(given, (question, now) => !(question.id in given) && question.when(now));
   return { version: 1, answers, answered: QUESTIONS.map(({ id }) => id), typed: {}, current: 'review' };
@@ -29,17 +30,18 @@ export function openSettings(file: ProfileFile): WizardDraft {
  * Applies to the profile only what differs between the two sets of answers. Fields without a question stay as they are.
  */
 export function changeSettings(file: ProfileFile, before: Answers, after: Answers): ProfileFile {
-  // A connection test must not give an existing cluster another data directory.
+  // `hasDataDisk` is cleared because it affects the choice of the data directory, which must not change.
   const build = (answers: Answers) => ({
     // This section is always present, so that it is merged field by field. It may have fields without a question.
     certificates: {},
     ...buildProfile({ ...answers, hosts: answers.hosts?.map((host) => ({ ...host, hasDataDisk: undefined })) }),
   });
   const edited = mergeChange(file, build(before), build(after)) as ProfileFile;
+  // Answers hold only the clients' names, so their other fields are put back.
   const changed = edited === file ? file : restoreClientFields(edited, file.certificates?.clients);
   if (changed !== file && Object.keys(changed.certificates ?? {}).length === 0) delete changed.certificates;
   if (changed.consumers === undefined || changed.consumers === file.consumers) return changed;
-  // The question knows only the programs, not their hosts.
+  // The answer lists only the client programs (consumers), so their existing entries with hosts are put back.
   const consumers = changed.consumers.flatMap((kind) => {
     const entries = file.consumers?.filter((each) => typeof each === 'object' && each.kind === kind) ?? [];
     return entries.length > 0 ? entries : [kind];
@@ -54,15 +56,15 @@ function mergeChange(present: unknown, before: unknown, after: unknown): unknown
   if (JSON.stringify(before) === JSON.stringify(after)) return present;
   if (isNamedList(present) && isNamedList(before) && isNamedList(after))
     return after.map((each) => {
-      const of = (list: readonly Named[]) => list.find(({ name }) => name === each.name);
-      return mergeChange(of(present) ?? {}, of(before) ?? {}, each);
+      const findIn = (list: readonly Named[]) => list.find(({ name }) => name === each.name);
+      return mergeChange(findIn(present) ?? {}, findIn(before) ?? {}, each);
     });
   if (!isObject(after) || !isObject(before ?? {}) || !isObject(present ?? {})) return after;
-  const [now, old] = [(present ?? {}) as Fields, (before ?? {}) as Fields];
-  const keys = new Set([...Object.keys(now), ...Object.keys(old), ...Object.keys(after)]);
+  const [presentFields, beforeFields] = [(present ?? {}) as Fields, (before ?? {}) as Fields];
+  const keys = new Set([...Object.keys(presentFields), ...Object.keys(beforeFields), ...Object.keys(after)]);
   return Object.fromEntries(
     [...keys]
-      .map((key) => [key, mergeChange(now[key], old[key], (after as Fields)[key])] as const)
+      .map((key) => [key, mergeChange(presentFields[key], beforeFields[key], (after as Fields)[key])] as const)
       .filter(([, value]) => value !== undefined),
   );
 }

@@ -35,7 +35,7 @@ export function buildProfile(answers: Answers): ProfileFile {
   return restoreClientFields(file, answers.cloned?.certificates?.clients);
 }
 
-/** Outside /var/lib/etcd, which "kubeadm reset" empties on any host. */
+/** The data directory for a new cluster. It is outside /var/lib/etcd, which "kubeadm reset" empties on any host. */
 export const getOwnDataDir = (name: string): string => `/var/lib/etcd-data/${name}`;
 
 /**
@@ -43,11 +43,13 @@ export const getOwnDataDir = (name: string): string => `/var/lib/etcd-data/${nam
  * /var/lib/etcd. Static pods keep the default, because "kubeadm reset" would find their data anywhere.
  */
 function chooseDataDir({ name = '', hosts = [], topology, runtime }: Answers): Fields {
-  if (topology === 'stacked' || runtime === 'static-pod' || hosts.some(({ hasDataDisk }) => hasDataDisk !== false))
-    return {};
+  const isStaticPod = topology === 'stacked' || runtime === 'static-pod';
+  const mayHaveDataDisk = hosts.some(({ hasDataDisk }) => hasDataDisk !== false);
+  if (isStaticPod || mayHaveDataDisk) return {};
   return { etcd: { dataDir: getOwnDataDir(name) } };
 }
 
+/** The part of the profile for one answer. A `profileField` such as `ca.vault.mount` becomes nested objects. */
 const writeAnswer = ({ id, profileField, toProfile }: Question, answers: Answers): unknown =>
   profileField === undefined
     ? toProfile?.(answers)
@@ -63,8 +65,8 @@ function merge(before: unknown, more: unknown): unknown {
 function removeEmpty(value: unknown): unknown {
   if (!isObject(value)) return value === '' || (Array.isArray(value) && value.length === 0) ? undefined : value;
   const kept = Object.entries(value).flatMap(([key, each]) => {
-    const left = removeEmpty(each);
-    return left === undefined ? [] : [[key, left]];
+    const cleaned = removeEmpty(each);
+    return cleaned === undefined ? [] : [[key, cleaned]];
   });
   return kept.length === 0 ? undefined : Object.fromEntries(kept);
 }

@@ -8,7 +8,10 @@ type Illustration = Required<Pick<Choice, 'picture' | 'failure'>>;
 /** Fits a window of 60 columns. */
 const MAX_CELLS = 56;
 const MAX_BOXES = 5;
+/** Cells between two boxes. */
 const GAP = 2;
+/** Cells that a box adds to its text: a border and a space on each side. */
+const BOX_FRAME = 4;
 
 /** Plain-text mode asks for the topology before the hosts, and shows an example. */
 const listNames = ({ hosts = [] }: Answers): string[] =>
@@ -52,12 +55,15 @@ const describeTolerance = ({ length }: readonly string[]): string =>
 /** One box per host, joined at the last row. The last box stands for all hosts that do not fit. */
 function drawHosts(names: readonly string[], rows: readonly string[]): string[] {
   const all = names.length > MAX_BOXES ? [...names.slice(0, 3), `+${names.length - 3}`] : names;
-  const room = Math.floor((MAX_CELLS + GAP) / all.length) - GAP - 4;
-  const titles = all.map((name) => shorten(name, room));
+  // Each box is followed by a gap, except the last.
+  const maxBoxWidth = Math.floor((MAX_CELLS + GAP) / all.length) - GAP;
+  const maxTextWidth = maxBoxWidth - BOX_FRAME;
+  const titles = all.map((name) => shorten(name, maxTextWidth));
   const cells = Math.max(
-    ...titles.map(({ length }) => Math.min(room, length + 2)),
+    ...titles.map(({ length }) => Math.min(maxTextWidth, length + 2)),
     ...rows.map(({ length }) => length),
   );
+  // Centers the title, with a space on each side, in the top border, which is `cells + 2` wide between its corners.
   const center = (title: string) => ` ${title} `.padStart((cells + title.length + 4) / 2, '─').padEnd(cells + 2, '─');
   const join = (draw: (title: string) => string, gap = ' ') => titles.map(draw).join(gap.repeat(GAP));
   return [
@@ -67,7 +73,7 @@ function drawHosts(names: readonly string[], rows: readonly string[]): string[] 
   ];
 }
 
-/** Keeps the end, where names usually differ. Member names are ASCII. */
+/** Cuts out the middle of a name, because names usually differ at the end. Member names are ASCII. */
 function shorten(name: string, cells: number): string {
   const head = Math.floor((cells - 1) / 2);
   return name.length <= cells ? name : `${name.slice(0, head)}…${name.slice(head + 1 - cells)}`;

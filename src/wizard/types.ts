@@ -54,7 +54,7 @@ export interface HostAnswer {
   dnsNames: string[];
   zone?: string;
   ssh: { host?: string; user?: string; port?: number; identityFile?: string; jump?: string };
-  /** CA found by the connection test. */
+  /** A CA found by the "connection test", in which the wizard logs in to the host over SSH and inspects it. */
   ca?: FoundCa;
   /** GOARCH from the connection test; the raw name if it is unknown. */
   arch?: string;
@@ -97,7 +97,7 @@ export type Consumer = 'etcdctl' | ConsumerKind;
  * Drafts and answers files store these names.
  */
 export interface Answers {
-  /** Detected at the start, not asked. */
+  /** A CA at kubeadm's path on this computer. It is detected at the start, not asked. */
   caHere?: FoundCa;
   /** Read from `caFile`, not asked. */
   caSeen?: CaFacts;
@@ -107,16 +107,17 @@ export interface Answers {
   downloadProblem?: string;
   /** The newest patch release for new clusters that this check found. */
   newestRelease?: string;
-  /** Settings of the original cluster that no question covers. */
+  /** When a cluster is cloned: the original's settings that no question covers. */
   cloned?: ProfilePart;
   /**
-   * Set for a saved profile with the wizard's own CA and no `validityDays`. It keeps that default, not the longer one.
+   * Set for a saved profile with the wizard's own CA and no `validityDays`. Its certificates keep the profile's default
+   * of 5 years, instead of the 20 years that the wizard gives new clusters.
    */
   keepsValidity?: true;
 }
 
 export interface DownloadCheck {
-  /** The newest published patch release, which may be an older one. Absent: the one that was checked. */
+  /** The newest published patch release, which may be older than the checked one. Absent: the checked one is used. */
   release?: string;
   /** Why it cannot be downloaded; '' if it can. */
   problem: string;
@@ -206,12 +207,11 @@ export interface Question {
   format(answers: Answers): string;
   /** The profile's field that holds the answer as it is. */
   profileField?: ProfileField;
-  /** For any other answer: what it adds to the profile. */
+  /** Without `profileField`: what the answer adds to the profile. */
   toProfile?(answers: Answers): ProfilePart;
   /**
-   * The reverse of `toProfile`, or of a `profileField` whose absence is an answer, too. Without an answer the question
-   * stays open.
-   * @param answers to the questions before this one
+   * Reads the answer from a profile. It is needed with `toProfile`, and with a `profileField` whose absence also means
+   * something. If it returns no answer, the question stays unanswered. `answers` are those to the earlier questions.
    */
   fromProfile?(file: ProfileFile, answers: Answers): Partial<Answers>;
 }
@@ -259,6 +259,7 @@ export interface WizardState {
   typed: Partial<Record<QuestionId, string>>;
   /** Why the last action was rejected. The next change clears it. */
   error?: string;
+  /** A message about the last action that is not an error, such as which hosts of a list were skipped. */
   notice?: string;
   /** An imported list that waits for the user's selection. */
   proposal?: HostProposal;

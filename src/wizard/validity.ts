@@ -1,7 +1,9 @@
 /** How long certificates are valid unless the user says otherwise. */
 import type { Answers } from './types.ts';
 
-/** Nothing on the hosts can renew certificates of the wizard's own CA, so they have to outlast a forgotten cluster. */
+/**
+ * 20 years. The hosts cannot renew certificates of the wizard's own CA, and an unattended cluster must keep running.
+ */
 export const OWN_CA_DAYS = 7300;
 
 /** What a profile without `certificates.validityDays` means. */
@@ -14,7 +16,9 @@ export const hasLongDefault = ({ caSource = 'self-signed', keepsValidity }: Answ
 export const getDefaultValidity = (answers: Answers): number =>
   hasLongDefault(answers) ? OWN_CA_DAYS : PROFILE_DEFAULT_DAYS;
 
-/** A lifetime that was only proposed follows the CA. One that the user chose is kept. */
+/**
+ * After a change of the CA, a lifetime that equals the old CA's default becomes the new CA's default. Others are kept.
+ */
 export function updateProposedValidity(before: Answers, after: Answers): Answers {
   if (after.validityDays !== getDefaultValidity(before)) return after;
   return { ...after, validityDays: getDefaultValidity(after) };

@@ -9,7 +9,8 @@ import { validateLine } from './file-paths.ts';
 import { abbreviate } from './hosts.ts';
 
 /**
- * Without the path of Vault's web page or API, which browsers and curl add. A name alone means https on Vault's port.
+ * Removes the path of Vault's web page (/ui) or API (/v1) from a pasted address. A bare host name gets https and
+ * Vault's port.
  */
 export function normalizeUrl(text: string): string {
   const address = text
@@ -44,9 +45,9 @@ export function validateVaultAddress(text: string): string | undefined {
 /** A mount or a role. */
 export function validateVaultName(text: string, expected: string): string | undefined {
   if (text === '') return t`Type ${expected}.`;
-  const fits = text.length <= 256 && /^[A-Za-z0-9._{}/-]+$/.test(text) && !text.startsWith('-');
+  const hasValidForm = text.length <= 256 && /^[A-Za-z0-9._{}/-]+$/.test(text) && !text.startsWith('-');
   const parts = text.replace(/\/$/, '').split('/');
-  if (!fits || parts.some((part) => ['', '.', '..'].includes(part)))
+  if (!hasValidForm || parts.some((part) => ['', '.', '..'].includes(part)))
     return t`"${abbreviate(text)}" is not ${expected}: use letters, digits, "-", "_", ".", "/" and {host}.`;
   return validatePlaceholder(text);
 }

@@ -1,4 +1,4 @@
-/** Fault tolerance: how many members may fail, and which zones. */
+/** Describes fault tolerance: how many members may fail, and which zones (groups of hosts that fail together). */
 
 import { formatAlternatives, formatCount } from '../base/format.ts';
 import { groupBy } from '../base/group.ts';
@@ -31,14 +31,14 @@ export function findCriticalZones(hosts: readonly Zoned[]): string[] {
 
 /** Undefined if no member has a zone or no member may fail. */
 export function describeZones(hosts: readonly Zoned[]): string | undefined {
-  const without = hosts.filter(({ zone }) => zone === undefined);
-  if (without.length === hosts.length || hosts.length < 3) return undefined;
-  if (without.length > 0)
-    return t`Also set a zone for ${without.length > 3 ? t`the other ${without.length} members` : without.map(({ name }) => name).join(', ')} to see which zones you can lose.`;
-  const deciding = findCriticalZones(hosts);
-  return deciding.length === 0
+  const withoutZone = hosts.filter(({ zone }) => zone === undefined);
+  if (withoutZone.length === hosts.length || hosts.length < 3) return undefined;
+  if (withoutZone.length > 0)
+    return t`Also set a zone for ${withoutZone.length > 3 ? t`the other ${withoutZone.length} members` : withoutZone.map(({ name }) => name).join(', ')} to see which zones you can lose.`;
+  const criticalZones = findCriticalZones(hosts);
+  return criticalZones.length === 0
     ? t`You can lose any single zone.`
-    : t`Losing zone ${formatAlternatives(deciding)} stops the cluster: fewer than ${getQuorum(hosts.length)} of ${hosts.length} members would be left.`;
+    : t`Losing zone ${formatAlternatives(criticalZones)} stops the cluster: fewer than ${getQuorum(hosts.length)} of ${hosts.length} members would be left.`;
 }
 
 export const describeFaultTolerance = (hosts: readonly Zoned[]): string =>

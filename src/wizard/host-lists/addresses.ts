@@ -39,7 +39,7 @@ function rank({ address, label, isSecondary }: ListedAddress): number {
 
 /**
  * @param hosts the addresses of each host; they are compared, because members usually share a network
- * @returns for each host its addresses, the best first, and whether the second is just as good
+ * @returns for each host its addresses, the best first, and `hasOpenAddress` if the user has to choose among them
  */
 export function rankAddresses(
   hosts: readonly (readonly ListedAddress[])[],
@@ -48,6 +48,7 @@ export function rankAddresses(
   const hostCounts = new Map<string, number>();
   for (const { address } of unique.flat()) hostCounts.set(address, (hostCounts.get(address) ?? 0) + 1);
   const sorted = unique.map((all) => {
+    // An address that several hosts have, such as that of a container bridge, cannot identify one of them.
     const exclusiveAddresses = all.filter(
       ({ address }) => validateAddress(address) === undefined && hostCounts.get(address) === 1,
     );
@@ -62,11 +63,12 @@ export function rankAddresses(
   return sorted.map((all, index) => {
     const tied = topRanked[index] ?? [];
     const inCertainNetwork = tied.filter(({ address }) => certainNetworks.has(getNetwork(address)));
-    // Members should not talk over the internet just because the private address has an unknown title.
-    const hasPrivate =
+    // A private address counts as secondary if its column has an unknown title. That alone must not make the members
+    // talk over the internet.
+    const hasPrivateAlternative =
       isPublicAddress(all[0]?.address ?? '') &&
       all.some((each) => each.isSecondary && rank({ ...each, isSecondary: false }) === RANK.private);
-    const hasOpenAddress = hasPrivate || (tied.length > 1 && inCertainNetwork.length !== 1);
+    const hasOpenAddress = hasPrivateAlternative || (tied.length > 1 && inCertainNetwork.length !== 1);
     return { addresses: [...new Set([...inCertainNetwork, ...all])], hasOpenAddress };
   });
 }

@@ -21,7 +21,10 @@ interface Block {
 
 const createBlock = (): Block => ({ fields: new Map(), items: [] });
 
-/** A block is a mapping if it has any field, else a list. A wrapper such as `tolist([…])` stands for its argument. */
+/**
+ * A block is a mapping if it has any field, else a list. A block around a single block, as in `tolist([…])`, is
+ * unwrapped.
+ */
 function toValue({ fields, items }: Block): unknown {
   if (fields.size > 0) return Object.fromEntries(fields);
   return items.length === 1 && typeof items[0] === 'object' ? items[0] : items;
@@ -62,6 +65,7 @@ class TreeBuilder {
   }
 
   #startSection(token: string): void {
+    // `[cluster.nodes]` is named "nodes".
     const name = token.replace(/[\s[\]]/g, '').replace(/^.*\./, '');
     const section = createBlock();
     const sameName = this.#sections.get(name) ?? [];

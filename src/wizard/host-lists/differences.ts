@@ -14,13 +14,15 @@ type Values = Readonly<Record<string, string>>;
 /** Titles that hold roles in some lists, and anything else in others. */
 const ROLE_TITLES = ['type', 'machinetype', 'nodetype', 'tags', 'labels', 'purpose', 'function', 'services'];
 const NOTE_TITLES = ['description', 'descr', 'comment', 'notes', 'note', 'device'];
+const MAX_COLUMNS = 100;
 const YES = /^(?:true|yes|y|x|1|✓|✔|✅)$/i;
 
-/** @returns for each host, its groups and what else its values show */
+/** @returns for each host: its groups, whether it is offline, and a `hint`, the role that an unknown column suggests */
 export function compareRecords(hosts: readonly { record: Values; groups?: readonly string[] }[]): Evidence[] {
   const records = hosts.map(({ record }) => record);
-  const hasSpareHosts = records.length > SMALLEST_CLUSTER;
-  const roleTitles = [...ROLE_TITLES, ...(hasSpareHosts ? NOTE_TITLES : [])].filter((title) =>
+  const hasMoreHostsThanNeeded = records.length > SMALLEST_CLUSTER;
+  // A column holds roles if some value is a role. "server" alone does not count: it may be just a kind of device.
+  const roleTitles = [...ROLE_TITLES, ...(hasMoreHostsThanNeeded ? NOTE_TITLES : [])].filter((title) =>
     records.some((record) => listRoles(record, title).some((word) => findRole(word) !== 'server')),
   );
   const groups = hosts.map(({ record, groups: given = [] }) => [
@@ -28,15 +30,16 @@ export function compareRecords(hosts: readonly { record: Values; groups?: readon
     ...listFlaggedRoles(record),
     ...given,
   ]);
-  const titles = [...new Set(records.flatMap(Object.keys))].slice(0, 100);
-  const unknownTitles = hasSpareHosts ? titles.filter((title) => findField(title) === undefined) : [];
+  const titles = [...new Set(records.flatMap(Object.keys))].slice(0, MAX_COLUMNS);
+  const unknownTitles = hasMoreHostsThanNeeded ? titles.filter((title) => findField(title) === undefined) : [];
   const hasEtcd = groups.flat().some((name) => findRole(name) === 'etcd');
-  // Without a group for etcd, an unknown column can stand in: one that says "etcd" for a cluster's worth of hosts, not
-  // all.
+  // If no group is for etcd, an unknown column can mark the members. It must say "etcd" for enough hosts to form a
+  // cluster, but not for all hosts.
   const etcdTitle = (hasEtcd ? [] : unknownTitles).find((title) => {
     const { length } = records.filter((record) => saysEtcd(record, title));
     return length >= SMALLEST_CLUSTER && length < records.length;
   });
+  // An unknown column whose values suggest different roles for different hosts.
   const hintTitle = unknownTitles.find(
     (title) => new Set(records.flatMap((each) => findHint(each, title) ?? [])).size > 1,
   );
@@ -47,7 +50,7 @@ export function compareRecords(hosts: readonly { record: Values; groups?: readon
   return records.map((record, index) => {
     const isOffline =
       stateTitles.some((title) => record[title] && !WORKING.test(record[title])) ||
-      (hasSpareHosts && NOTE_TITLES.some((title) => OUT_OF_USE.test(record[title] ?? '')));
+      (hasMoreHostsThanNeeded && NOTE_TITLES.some((title) => OUT_OF_USE.test(record[title] ?? '')));
     return {
       groups: [...(etcdTitle && saysEtcd(record, etcdTitle) ? ['etcd'] : []), ...(groups[index] ?? [])],
       hint: hintTitle && findHint(record, hintTitle),

@@ -8,11 +8,15 @@ import { isZoneName } from './words.ts';
 
 const listLabels = ({ dnsNames = [] }: ListedHost): string[] => dnsNames[0]?.toLowerCase().split('.') ?? [];
 
-/** Changes only a name that is the first label of the host's DNS name. */
+/**
+ * Extends the host's name by the DNS labels in which it differs from similar hosts. It does so only if the name is the
+ * first label of the host's DNS name.
+ */
 export function withDistinctName<Host extends ListedHost>(host: Host, others: readonly ListedHost[]): Host {
   const ownLabels = listLabels(host);
   const [first] = ownLabels;
   if (first === undefined || first !== host.name?.toLowerCase()) return host;
+  // The labels of the DNS names that have as many labels as this one, and the same first and last.
   const similarLabels = others
     .map(listLabels)
     .filter(
@@ -25,7 +29,7 @@ export function withDistinctName<Host extends ListedHost>(host: Host, others: re
   return differingLabels.length > 0 && MEMBER_NAME.test(name) ? { ...host, name } : host;
 }
 
-/** A name that was typed as `NAME=` stays. */
+/** Gives distinct names to the entries of a list, except to those that the user has named with `NAME=`. */
 export function distinguishEntries(entries: readonly ListEntry[], existing: readonly ListedHost[] = []): ListEntry[] {
   const hosts = [...existing, ...entries.flatMap(({ host }) => ('problem' in host ? [] : host))];
   const byLabel = groupBy(hosts, (host) => listLabels(host)[0]);

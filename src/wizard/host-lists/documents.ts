@@ -26,6 +26,7 @@ export const readDocument: ListReader = (text) => {
   try {
     const documents = parseAllDocuments(text, { logLevel: 'silent', merge: true, uniqueKeys: false });
     const lists: HostList[] = [];
+    // The parser marks a text without any document with the field `empty`.
     for (const document of 'empty' in documents ? [] : documents) {
       if (document.errors.length > 0) break;
       const endless = findEndlessAlias(document);
@@ -39,6 +40,8 @@ export const readDocument: ListReader = (text) => {
     // The document with the most hosts wins, because others in the same file may mention an address too.
     return lists.sort((a, b) => b.entries.length - a.entries.length)[0];
   } catch (error) {
+    // The parser throws a ReferenceError when MAX_ALIASES is exceeded. After any other error, the text is not a
+    // document.
     if (error instanceof ReferenceError)
       return { problem: t`The aliases (*name) expand too much. Write out the repeated parts.` };
   }
@@ -84,6 +87,7 @@ function readArray(items: readonly unknown[], container: Readonly<Record<string,
     const record = { ...(isObject(defaults) && flatten(defaults)), ...flatten(item) };
     return { record, groups: byRole.flatMap(([role, names]) => (names.has(record.name ?? '') ? [role] : [])) };
   });
+  // A "survey" lists whatever a program saw on a network; an "inventory" was written by a person.
   const isSurvey = records.some(({ record }) => Object.keys(record).some(isObservedTitle));
   const hasAddress = records.some(({ record }) =>
     Object.entries(record).some(([title, text]) => findField(title) !== undefined && findAddresses(text).length > 0),
@@ -100,14 +104,15 @@ function readArray(items: readonly unknown[], container: Readonly<Record<string,
 function readGroupsOfHosts(groups: Readonly<Record<string, unknown>>): HostList | undefined {
   const inventory = new Inventory();
   let hasHosts = false;
-  const open = Object.entries(groups);
-  for (const [name, content] of open) {
+  // The loop appends child groups to this queue.
+  const queue = Object.entries(groups);
+  for (const [name, content] of queue) {
     if (!isObject(content)) continue;
     const group = inventory.group(name);
     if (isObject(content.vars)) Object.assign(group.variables, flatten(content.vars));
     for (const [child, inner] of listMembers(content.children)) {
       group.children.add(child);
-      open.push([child, inner]);
+      queue.push([child, inner]);
     }
     const hosts = [...listMembers(content.hosts), ...listMembers(content.hostvars)];
     for (const [host, variables] of hosts) inventory.addHost(name, host, isObject(variables) ? flatten(variables) : {});
@@ -125,7 +130,7 @@ const listMembers = (value: unknown): [name: string, content: unknown][] => {
 
 /** `pi1: 10.0.11.1`, or `pi1: { address: 10.0.11.1 }`. */
 function readPairs(value: Readonly<Record<string, unknown>>): ListResult | undefined {
-  // `pi1: [10.0.11.1]`
+  // Unwraps a list of one value, as in `pi1: [10.0.11.1]`.
   const pairs = Object.entries(value).map(([name, each]): [string, unknown] => [
     name,
     Array.isArray(each) && each.length === 1 ? each[0] : each,
@@ -133,6 +138,7 @@ function readPairs(value: Readonly<Record<string, unknown>>): ListResult | undef
   if (pairs.length === 0) return undefined;
   // Every value must be an address. Other pairs are settings, which may include a password.
   if (pairs.every(([, each]) => typeof each === 'string' && isAddressLike(trimAddress(each.replace(/^.*@/, ''))))) {
+    // A key such as `ip` is the title of an address (`isPlaceTitle`), not a host's name.
     const list = readLines(
       pairs.map(([name, address]) => (isPlaceTitle(name) ? address : `${name}=${address}`)).join('\n'),
     );

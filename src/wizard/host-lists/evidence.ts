@@ -47,8 +47,12 @@ export const NETWORK_SETTINGS = matchWords(
   '(?:net)?mask|subnets?|cidrs?|broadcast|brd|ranges?|vip|ipmi|bmc|idrac|ilo|bastion',
 );
 
-/** @param text what the list says about one host; only known words of it are ever shown */
+/**
+ * Reads clues from what the list says about one host. `objection` is a reason not to use it. Only words from the lists
+ * above are ever shown, because the text may contain a password.
+ */
 export function readEvidence(text: string): Evidence {
+  // The first three bytes of a MAC address identify the manufacturer.
   const vendor = MAC.exec(text)?.[0]
     .toLowerCase()
     .split(/[:-]/, 3)

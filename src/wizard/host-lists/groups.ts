@@ -4,6 +4,7 @@
 import { APPLIANCES, matchWords, OTHER_PURPOSES } from './evidence.ts';
 
 const ETCD = /(?<![a-z])etcd(?!ctl)/i;
+/** Words that make "etcd" mean something other than a member, as in etcd-clients or no-etcd. */
 const ETCD_USERS = matchWords('clients?|prox(?:y|ies)|gateways?|backups?|exporters?|lb|balancers?|vip|no|non|without');
 /** k0s runs etcd on its controllers, kubeadm on its control plane. */
 const CONTROL_PLANE = /^(?:k0s[-_])?controllers?(?:\s|$)|(?<![a-z])(?:control[-_ ]?planes?|cp)(?![a-z])/i;
@@ -13,8 +14,11 @@ const AGENTS = matchWords('agents?|workers?|nodes?|minions?|clients?');
 
 export type Role = 'etcd' | 'control-plane' | 'server' | 'agent' | 'appliance' | 'other';
 
-/** @returns undefined if the name says nothing */
+/**
+ * `other` is a computer with another job, `appliance` a router, phone or the like. Undefined if the name says nothing.
+ */
 export function findRole(name: string): Role | undefined {
+  // Splits camelCase: controlPlane becomes control-Plane.
   const words = name.replace(/(?<=[a-z])(?=[A-Z])/g, '-');
   if (ETCD.test(words)) return ETCD_USERS.test(words) ? 'other' : 'etcd';
   if (OTHER_PURPOSES.test(words) || OTHER_PURPOSES.test(name)) return 'other';

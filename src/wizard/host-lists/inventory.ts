@@ -15,7 +15,7 @@ import type { HostList, ListReader } from './types.ts';
 const MAX_LISTED = 1000;
 
 interface Group {
-  /** Names of hosts, also those that a variable renames. */
+  /** The hosts' names in the inventory, even if a variable gives a host another member name. */
   hosts: Set<string>;
   children: Set<string>;
   variables: Record<string, string>;
@@ -45,11 +45,12 @@ export class Inventory {
     const parents = this.#findParents();
     const all = [...this.#hosts.keys()];
     const roles = new Map([...this.#groups.keys()].map((group) => [group, findRole(group)]));
-    const isLikely = (name: string) =>
+    const isLikelyMember = (name: string) =>
       this.#listGroups(name, parents).some((group) =>
         ['etcd', 'control-plane', 'server'].includes(roles.get(group) ?? ''),
       );
-    const names = all.length > MAX_LISTED ? [...new Set([...all.filter(isLikely), ...all])].slice(0, MAX_LISTED) : all;
+    const names =
+      all.length > MAX_LISTED ? [...new Set([...all.filter(isLikelyMember), ...all])].slice(0, MAX_LISTED) : all;
     const records = names.map((name) => ({
       record: { ...this.#inheritVariables(name, parents), inventoryhostname: name },
       line: this.#hosts.get(name)?.line,
@@ -74,11 +75,15 @@ export class Inventory {
   /** The groups of a host and those that contain them, the nearest first. */
   #listGroups(host: string, parents: ReadonlyMap<string, readonly string[]>): string[] {
     const groups = new Set(parents.get(toHostKey(host)));
+    // A Set's iteration also visits what is added meanwhile, so this reaches all ancestors.
     for (const group of groups) for (const parent of parents.get(group) ?? []) groups.add(parent);
     return [...groups];
   }
 
-  /** The nearest group wins, and the host's own variables before all. */
+  /**
+   * Merges the variables of a host. Its own take precedence, then those of its nearest group, and those of "all" come
+   * last.
+   */
   #inheritVariables(host: string, parents: ReadonlyMap<string, readonly string[]>): HostRecord {
     const variables = [...this.#listGroups(host, parents), 'all'].map(
       (each) => this.#groups.get(each)?.variables ?? {},
@@ -100,9 +105,9 @@ export const readIniInventory: ListReader = (text) => {
   let hostCount = 0;
   const settingLines: number[] = [];
   for (const [index, line] of lines.entries()) {
-    const [, name, what = 'hosts'] = SECTION.exec(line) ?? [];
+    const [, name, sectionKind = 'hosts'] = SECTION.exec(line) ?? [];
     if (name !== undefined) {
-      [section, kind] = [name, what];
+      [section, kind] = [name, sectionKind];
       inventory.group(section);
       continue;
     }
@@ -112,7 +117,7 @@ export const readIniInventory: ListReader = (text) => {
     if (first === undefined) continue;
     if (kind === 'children') inventory.group(section).children.add(first);
     else if (kind === 'vars') {
-      // The value of a group's variable needs no quotes.
+      // In a vars section, a value such as that of ansible_ssh_common_args may contain spaces without quotes.
       const words = /^\w+_args=/.test(first) ? [[first, ...others].join(' ')] : [first, ...others];
       Object.assign(inventory.group(section).variables, readVariables(words));
     } else if (first.includes('=')) settingLines.push(index + 1);

@@ -30,10 +30,10 @@ type Parsed = ListEntry['host'];
 /** The longest line that can be a host. One with name, login and DNS names at the profile's limits has about 400. */
 const MAX_LENGTH = 512;
 
-/** `pi@10.0.11,3` is one host. */
+/** Matches `pi@10.0.11,3`, where the comma is a mistyped dot and must not split the line into two hosts. */
 const HAS_MISTYPED_DOT = /^([\w.-]+[=@]){0,2}\d{1,3}([.,]\d{1,3}){3}\s*$/;
 
-/** `Servers:` */
+/** A heading such as `Servers:`. */
 const HEADING = /^[^\d@]*[^\d@:]:\s*$/;
 /** `# etcd nodes`. A comment with a dot may be a host that was commented out. */
 const COMMENT_HEADING = /^\s*#[^.]*$/;
@@ -66,6 +66,8 @@ export function readLines(text: string): ListResult {
   const skippedHost = loopbackEntries.find(
     ({ text: line = '' }) => !/^(0\.0\.0\.0|::)\s|\s(localhost|ip6-|broadcasthost)/.test(line),
   );
+  // The scope says where the list comes from. "survey": all devices of a network, such as a scan or /etc/hosts.
+  // "inventory": a file that a person wrote. "chosen": typed for this wizard.
   const isSurvey = loopbackEntries.length > 0 || /\{\s*$/m.test(text) || isScan(entries);
   const writtenScope = isTyped(entries) ? 'chosen' : 'inventory';
   return {
@@ -100,12 +102,12 @@ function listRoles(text: string): string[] {
 /** Many bare addresses that are scattered over one network, one per line. */
 function isScan(entries: readonly ListEntry[]): boolean {
   const addresses = entries.map(({ text = '' }) => text).filter((text) => isIP(text) === 4);
-  const ends = addresses.map((each) => Number(each.split('.')[3]));
+  const lastOctets = addresses.map((each) => Number(each.split('.')[3]));
   return (
     addresses.length > LARGEST_CLUSTER &&
     new Set(entries.map(({ line }) => line)).size === addresses.length &&
     new Set(addresses.map(getNetwork)).size === 1 &&
-    Math.max(...ends) - Math.min(...ends) > 2 * ends.length
+    Math.max(...lastOctets) - Math.min(...lastOctets) > 2 * lastOctets.length
   );
 }
 
@@ -114,20 +116,24 @@ function isScan(entries: readonly ListEntry[]): boolean {
  * file.
  */
 function isTyped(entries: readonly ListEntry[]): boolean {
-  if (entries.at(-1)?.line === entries[0]?.line) return true;
-  if (entries.length > 3 && new Set(entries.map(({ evidence }) => evidence?.groups?.join())).size > 1) return false;
+  const isOneLine = entries.at(-1)?.line === entries[0]?.line;
+  if (isOneLine) return true;
+  const hasDifferentRoles =
+    entries.length > 3 && new Set(entries.map(({ evidence }) => evidence?.groups?.join())).size > 1;
+  if (hasDifferentRoles) return false;
+  // Typed lines are all single words, or use the wizard's syntax: `pi@…`, `ssh …` or `pi1=…`.
   return (
     entries.every(({ text = '' }) => !/[\s=]/.test(text)) ||
     entries.some(({ text = '' }) => /@|^ssh |[^\s"']=[^\s"']/.test(text) && !/^[A-Z\d_]+=/.test(text))
   );
 }
 
-/** In `server 10.0.11.1`, `server 10.0.11.2` the first word is no name. */
+/** Removes a name that all entries share: in `server 10.0.11.1`, `server 10.0.11.2` the first word is only a label. */
 function dropLabels(entries: ListEntry[]): ListEntry[] {
   const names = new Set(entries.map(({ host }) => ('problem' in host ? undefined : host.name)));
   const [label] = names;
   if (entries.length < 2 || names.size > 1 || label === undefined) return entries;
-  // `Peer 10.0.11.1`; a host's name that was typed twice is a mistake.
+  // Unlike the label in `Peer 10.0.11.1`, a word with a digit or `=` is a name typed twice. It stays, to be reported.
   if (findField(label) === undefined && entries.some(({ text = '' }) => /^\S*[\d=]/.test(text))) return entries;
   return entries.map((each) => ({ ...each, host: { ...each.host, name: undefined } }));
 }
@@ -139,9 +145,9 @@ function isProse(entries: readonly ListEntry[]): boolean {
   const addresses = entries.map(({ host }) => ('problem' in host ? undefined : host.address));
   const isHost = (address: string | undefined) =>
     address !== undefined && (isAddressLike(address) || isDnsName(address));
-  const hasLines = entries.at(-1)?.line !== entries[0]?.line;
+  const hasSeveralLines = entries.at(-1)?.line !== entries[0]?.line;
   return (
-    hasLines &&
+    hasSeveralLines &&
     !addresses.every(isHost) &&
     addresses.filter((each) => isAddressLike(each ?? '')).length * 2 < entries.length
   );
@@ -151,7 +157,9 @@ function isProse(entries: readonly ListEntry[]): boolean {
 const isLoopbackLine = (line: string): boolean =>
   /^(127\.[\d.]+|::1?|0\.0\.0\.0|f[ef]0[\da-f]::\d?|fe80::1%lo0|255\.255\.255\.255)\s+\w/i.test(line);
 
-/** `10.0.11.1 and 10.0.11.2`. Behind an address, `/` may also separate a password. */
+/**
+ * Splits `10.0.11.1 and 10.0.11.2`, but only if every part has an address: after a `/`, a password may follow instead.
+ */
 function splitSentence(part: string): string[] {
   const hosts = part.split(/\s(?:and|et|und|и|&|[|/])\s/);
   return hosts.every((each) => findAddresses(each).length > 0) ? hosts : [part];
@@ -222,24 +230,25 @@ function parseWords(first: string, rest: readonly string[]): Parsed {
     };
   // `pi1 10.0.11.1`, `attic pi1.home`: the address may come second.
   const isAddressSecond = hasAddress || dottedWords[0] === second;
-  const [endpoint, title, others] = isAddressSecond && !isAddressFirst ? [second, [first], more] : [first, [], rest];
-  return placeOthers(buildHost(endpoint, title, others), title.length > 0, others);
+  const [endpoint, givenNames, others] =
+    isAddressSecond && !isAddressFirst ? [second, [first], more] : [first, [], rest];
+  return addLoginAndZone(buildHost(endpoint, givenNames, others), givenNames.length > 0, others);
 }
 
 /** @param given the member's name, if it was typed in front of the address */
 function buildHost(endpoint: string, given: readonly string[], others: readonly string[]): Parsed {
-  const title = given.map((each) => trimSetting(each.replace(/\.$/, '')));
+  const givenNames = given.map((each) => trimSetting(each.replace(/\.$/, '')));
   const login = parseLogin(trimAddress(endpoint));
   const names = others.map(trimAddress);
   if (
     names.some((each) => !isDnsName(each) || isHardwareAddress(each)) ||
-    title.some((each) => !isDnsName(each) && !MEMBER_NAME.test(each))
+    givenNames.some((each) => !isDnsName(each) && !MEMBER_NAME.test(each))
   )
     return { problem: NAME_EXPECTED };
   if (!login.ok) return { problem: login.message };
   const { target: address, ...ssh } = login.value;
-  const all = [...title, ...(isDnsName(address) ? [address] : []), ...names];
-  const name = title[0] ?? names.find((each) => !each.includes('.')) ?? all[0];
+  const all = [...givenNames, ...(isDnsName(address) ? [address] : []), ...names];
+  const name = givenNames[0] ?? names.find((each) => !each.includes('.')) ?? all[0];
   return { name: name?.split('.')[0], address, dnsNames: all.filter((each) => each.includes('.')), ssh };
 }
 
@@ -247,7 +256,7 @@ function buildHost(endpoint: string, given: readonly string[], others: readonly 
  * Columns without titles may hold a login or a zone.
  * @param isTable the address came second; otherwise further words are aliases, as in /etc/hosts
  */
-function placeOthers(host: Parsed, isTable: boolean, others: readonly string[]): Parsed {
+function addLoginAndZone(host: Parsed, isTable: boolean, others: readonly string[]): Parsed {
   if ('problem' in host) return host;
   const labels = [host.name, ...(host.dnsNames ?? []).map((each) => each.split('.')[0])];
   const unexplainedWords = others.filter((each) => !each.includes('.') && !labels.includes(each));
@@ -264,7 +273,7 @@ function placeOthers(host: Parsed, isTable: boolean, others: readonly string[]):
   };
 }
 
-/** The path of a key may have spaces. */
+/** Splits at spaces outside quotes, because the path of an SSH key may contain spaces. */
 const splitQuoted = (line: string): string[] =>
   (line.match(/(?:"[^"]*"|'[^']*'|\S)+/g) ?? []).map((word) => word.replace(/"([^"]*)"|'([^']*)'/g, '$1$2'));
 

@@ -9,7 +9,7 @@ export function joinNotes(...notes: readonly (string | undefined)[]): string | u
   return text === '' ? undefined : text;
 }
 
-/** @param lines from 1 */
+/** Names the lines that were skipped. @param lines their numbers, from 1 */
 export function describeOtherLines(lines: readonly number[]): string | undefined {
   if (lines.length === 0) return undefined;
   return lines.length === 1
@@ -23,12 +23,14 @@ const UNUSED_JUMP_HOST = t`The list mentions a jump host that was not imported. 
 const JUMP_HOST = /proxy[ _-]?(?:jump|command)|ssh[ _-]?proxy|bastion|(?<![a-z])jump|["'\s]-J|跳板|堡垒|бастион/i;
 
 /**
- * Adds a note if the text mentions a jump host that no entry got, because lists name those in more ways than are read.
+ * Adds a note if the text mentions a jump host, but no entry has one. Lists can configure jump hosts in more ways than
+ * the readers understand.
  */
 export function noteUnusedJumpHost(text: string, list: ListResult): ListResult {
   if ('problem' in list || !JUMP_HOST.test(text) || list.note?.includes(IGNORED_PROXY)) return list;
   const isHandled = list.entries.some(({ host, note, text: line = '' }) => {
     if ('problem' in host) return JUMP_HOST.test(line);
+    // The user has typed a member whose name only looks like that of a jump host.
     const isMember = list.scope === 'chosen' && JUMP_HOST.test(host.name ?? '');
     return note === IGNORED_PROXY || isMember || host.ssh?.jump !== undefined;
   });

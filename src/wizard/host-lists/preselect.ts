@@ -28,7 +28,7 @@ interface Verdict {
   explain(host: FoundHost, isKept: boolean): string | undefined;
   /** Why the user has to confirm the selection. */
   doubt?: string | false;
-  /** The group that decided. */
+  /** The group in the list by which the rule selected the hosts. */
   group?: string;
   /** No later rule runs. */
   isFinal?: boolean;
@@ -82,6 +82,7 @@ function findMissingSibling(all: readonly FoundHost[], { selected, reasons, grou
   const stems = new Set([...selected].map(getStem));
   const isSibling = (each: FoundHost) =>
     group === undefined ? getStem(each) !== undefined && stems.has(getStem(each)) : each.groups.includes(group);
+  // The computer that runs Ansible (`isLocal`) is a likely member only if the list gives it an address.
   const isMissing = (each: FoundHost) => each.isOffline || (each.isLocal ? hasAddress(each) : !hasAddress(each));
   const missing = all.find((each) => !selected.has(each) && isMissing(each) && isSibling(each));
   return (
@@ -95,15 +96,15 @@ const hasAddress = ({ host }: FoundHost): boolean => isAddressLike(host.address)
 /** Drops what cannot be a member: offline hosts, other kinds of devices, jump hosts and routers. */
 const byFacts: Rule = (hosts, { isSurvey }) => {
   const addresses = new Set(hosts.map(({ host }) => host.address));
-  const jumps = new Set(hosts.map(({ host }) => host.ssh?.jump?.replace(/^.*@|:\d+$/g, '')).filter(Boolean));
+  const jumpHosts = new Set(hosts.map(({ host }) => host.ssh?.jump?.replace(/^.*@|:\d+$/g, '')).filter(Boolean));
   const hasIps = hosts.some(hasAddress);
   const explain = (each: FoundHost): string | undefined => {
     const { address, name } = each.host;
     if (each.objection !== undefined) return each.objection;
     if (each.isOffline) return t`offline`;
     if (each.isLocal) return t`the computer that runs Ansible`;
-    // A member may also be the jump host of the others.
-    const isJump = jumps.has(address) || jumps.has(name);
+    // A member may also be the jump host of the others, so a jump host is dropped only if it is named for another job.
+    const isJump = jumpHosts.has(address) || jumpHosts.has(name);
     if (isJump && [name ?? '', ...each.groups].some((word) => findRole(word) === 'other')) return t`jump host`;
     if (!isSurvey) return undefined;
     if (hasIps && !hasAddress(each) && !address.includes('.')) return t`no IP address`;
@@ -114,7 +115,7 @@ const byFacts: Rule = (hosts, { isSurvey }) => {
   return { kept: hosts.filter((each) => explain(each) === undefined), explain };
 };
 
-/** Routers have the first or last address of a network. Servers that start at .1 continue with .2. */
+/** An unnamed host at .1 or .254 is probably the router, unless the next address (.2 or .253) is in the list too. */
 function isRouter({ host: { name, address }, isPi }: FoundHost, addresses: ReadonlySet<string>): boolean {
   if (name !== undefined || isPi || !/\.(?:1|254)$/.test(address)) return false;
   const network = getNetwork(address);
@@ -124,6 +125,7 @@ function isRouter({ host: { name, address }, isPi }: FoundHost, addresses: Reado
 
 const findGroup = ({ groups }: FoundHost, role: Role) => groups.find((name) => findRole(name) === role);
 
+/** Keeps the hosts for which `find` returns a group. Undefined if there are none. */
 function keepGroup(hosts: readonly FoundHost[], find: (host: FoundHost) => string | undefined): Verdict | undefined {
   const kept = hosts.filter((each) => find(each) !== undefined);
   const group = kept[0] && find(kept[0]);
@@ -173,6 +175,7 @@ function findControlPlane(hosts: readonly FoundHost[]): Verdict | undefined {
  * For hosts in different groups, none of which is known to run etcd. It selects a group only if just one could be it.
  */
 const byOtherGroups: Rule = (hosts) => {
+  // Ansible's implicit groups and zones such as az1 say nothing about a host's job.
   const isGroup = (name: string) => !/^(?:all|ungrouped)$/.test(name) && !(isZoneName(name) && /[-_\d]/.test(name));
   const sizes = new Map<string, number>();
   for (const name of hosts.flatMap(({ groups }) => [...new Set(groups)])) sizes.set(name, (sizes.get(name) ?? 0) + 1);
@@ -180,7 +183,7 @@ const byOtherGroups: Rule = (hosts) => {
     isGroup(name) && size >= SMALLEST_CLUSTER && size < hosts.length;
   const getGroup = ({ groups }: FoundHost) => groups.find((name) => couldBeCluster(name)) ?? groups.find(isGroup);
   if (hosts.length <= SMALLEST_CLUSTER || new Set(hosts.map(getGroup)).size === 1) return undefined;
-  // One series of hosts in small groups without a known meaning, such as cities.
+  // One series of hosts in small groups without a known meaning, such as cities, is left to the later rules.
   const isOneSpreadCluster =
     findSeries(hosts).length === hosts.length &&
     hosts.map((each) => getGroup(each) ?? '').every((name) => !findRole(name) && !couldBeCluster(name));
@@ -222,8 +225,8 @@ const byRoleInName: Rule = (hosts, { isSurvey }) => {
 
 /** Drops hosts whose names suggest an appliance or another job, such as "printer" or "nas". */
 const byPurpose: Rule = (hosts, { all, isSurvey }) => {
-  const isShort = all.length <= SMALLEST_CLUSTER;
-  const kept = hosts.filter((each) => getRole(each) !== 'appliance' && (isShort || getRole(each) !== 'other'));
+  const isShortList = all.length <= SMALLEST_CLUSTER;
+  const kept = hosts.filter((each) => getRole(each) !== 'appliance' && (isShortList || getRole(each) !== 'other'));
   // If all have such a name, the names do not tell them apart.
   if (kept.length === 0 || kept.length === hosts.length) return undefined;
   const isClear = isSurvey && kept.length >= SMALLEST_CLUSTER && !hosts.some((each) => getRole(each) === 'other');
@@ -237,7 +240,10 @@ const byLikeness: Rule = (hosts, context) => {
   const series = findSeries(hosts);
   const pis = hosts.filter(({ isPi }) => isPi);
   const isAlike = context.isSurvey ? isOneCluster(hosts, series, context) : isPlainInventory(hosts, series);
+  // Different hints mean that some column of the list suggests different roles for these hosts.
   const isClear = isAlike && new Set(hosts.map(({ hint }) => hint)).size === 1;
+  // If the list is unclear, the series is preselected. Without a series of a cluster's size, the Raspberry Pis are, if
+  // the list has other hardware too.
   const isBySeries = series.length >= SMALLEST_CLUSTER || pis.length === 0 || pis.length === hosts.length;
   const similarHosts = isBySeries ? series : pis;
   const inSeries = new Set(series);
@@ -261,6 +267,7 @@ function isPlainInventory(hosts: readonly FoundHost[], series: readonly FoundHos
   if (stems.size <= 1 || hosts.length <= SMALLEST_CLUSTER) return true;
   if (hosts.length > LARGEST_CLUSTER || hosts.some((each) => getRole(each) === 'other')) return false;
   if (series.length >= SMALLEST_CLUSTER) return areAdjacent(hosts);
+  // An odd number suits a cluster. And if most names differ anyway, no host stands out.
   return hosts.length % 2 === 1 || stems.size * 2 >= hosts.length;
 }
 
@@ -282,6 +289,7 @@ function isOneCluster(hosts: readonly FoundHost[], series: readonly FoundHost[],
   if (isSameHardware && !hasNamesOutsideSeries) return true;
   const breaksSeries = hasNamesOutsideSeries && series.length > 0;
   if (!hasVendors && areAdjacent(hosts) && !breaksSeries) return true;
+  // Only up to three hosts pass on the weaker signs below.
   if (hosts.length > SMALLEST_CLUSTER) return false;
   if (isRemainder) return series.length === 0 && (hasVendors ? isSameHardware : namedHosts.length > 0);
   return !hasVendors || namedHosts.length === hosts.length;
@@ -289,11 +297,11 @@ function isOneCluster(hosts: readonly FoundHost[], series: readonly FoundHost[],
 
 /** An odd number of hosts with consecutive addresses. */
 function areAdjacent(hosts: readonly FoundHost[]): boolean {
-  const ends = hosts.map(({ host }) => Number(host.address.split('.')[3]));
-  return hosts.length % 2 === 1 && Math.max(...ends) - Math.min(...ends) < hosts.length;
+  const lastOctets = hosts.map(({ host }) => Number(host.address.split('.')[3]));
+  return hosts.length % 2 === 1 && Math.max(...lastOctets) - Math.min(...lastOctets) < hosts.length;
 }
 
-/** `pi` for pi1, pi-02 and pi4-attic. */
+/** The "stem" is a name without its number or suffix: `pi` for pi1, pi-02 and pi4-attic. */
 function getStem({ host: { name } }: FoundHost): string | undefined {
   return name
     ?.toLowerCase()

@@ -28,9 +28,14 @@ interface Row {
   isClear: boolean;
   /** Such as the address of a gateway. */
   isSetting: boolean;
-  /** A name in brackets, or with the address in brackets, is one even if no other row confirms it. */
+  /**
+   * The name can be trusted without other rows to compare: it or the address is in parentheses, or the line has a MAC.
+   */
   isSure: boolean;
-  /** Rows of one kind have the address at the same word position, or begin with the same word. */
+  /**
+   * Two keys for grouping similar rows: the address's word position, and the line's first word. Rows that share either
+   * are of one "kind".
+   */
   kinds: readonly string[];
 }
 
@@ -97,23 +102,26 @@ function readRow(text: string, line: number): Row[] {
     const user = /[\w.-]+(?=@$)/.exec(beside)?.[0];
     const left = user === undefined ? beside : beside.slice(0, -user.length - 1);
     const right = text.slice(end, end + NAME_DISTANCE).replace(/^[:/][^\s,;|]*/, '');
-    const isAlone = found.length === 1 || !isList;
+    const isOnlyHostInLine = found.length === 1 || !isList;
+    const wordPosition = `${text.slice(0, start).trim().split(/\s+/).length}`;
+    // A line that starts with no word gets a key that no other line has.
+    const firstWord = /^\s*([a-z]\S*)\s/i.exec(text)?.[1] ?? `${line}.`;
     return {
       line,
       address,
       user,
-      first: isAlone ? pickName(FIRST_WORD.exec(text.slice(0, NAME_DISTANCE))?.[1]) : undefined,
-      before: isAlone ? pickName(LAST_WORD.exec(left.replace(/\w+:\/\/$/, ''))?.[1]) : undefined,
-      after: isAlone ? pickName(FIRST_WORD.exec(right)?.[1]) : undefined,
+      first: isOnlyHostInLine ? pickName(FIRST_WORD.exec(text.slice(0, NAME_DISTANCE))?.[1]) : undefined,
+      before: isOnlyHostInLine ? pickName(LAST_WORD.exec(left.replace(/\w+:\/\/$/, ''))?.[1]) : undefined,
+      after: isOnlyHostInLine ? pickName(FIRST_WORD.exec(right)?.[1]) : undefined,
       isClear: isList,
       isSetting: hostAddresses.length === 0 && !MAC.test(text),
       isSure: /\($/.test(left) || /^\s*\(/.test(right) || MAC.test(text),
-      kinds: [`${text.slice(0, start).trim().split(/\s+/).length}`, /^\s*([a-z]\S*)\s/i.exec(text)?.[1] ?? `${line}.`],
+      kinds: [wordPosition, firstWord],
     };
   });
 }
 
-/** The rows of the most frequent kind; of two, the one with the address further left. */
+/** Selects the rows of the most frequent kind. In a tie, the kind with the address further left wins. */
 function selectKind(rows: readonly Row[]): Row[] {
   const counts = new Map<string, number>();
   const clear = rows.filter(({ isClear }) => isClear);
@@ -127,7 +135,7 @@ function selectKind(rows: readonly Row[]): Row[] {
 
 const SIDES = ['before', 'after', 'first'] as const;
 
-/** True if the words at this place are names: each belongs to one host. */
+/** Whether the words on this side of the addresses are host names, which requires that none is repeated. */
 function isNameColumn(rows: readonly Row[], side: (typeof SIDES)[number]): boolean {
   const names = rows.flatMap((row) => row[side]?.split('.')[0]?.toLowerCase() ?? []);
   return (
@@ -164,6 +172,8 @@ export const readPrinted: ListReader = (text) => {
   const [mainLines, liveSet] = [new Set(rows.map(({ line }) => line)), new Set(liveRows)];
   const otherRows = all.filter(({ line }) => !mainLines.has(line));
   const mainSet = new Set(rows);
+  // The other lines are listed too, so that the user can still select them. An ambiguous line gives only its first
+  // address.
   const listed = uniqueBy(
     [...rows, ...otherRows.filter((row) => row.isClear || row === byLine[row.line - 1]?.[0])],
     ({ address }) => address,
@@ -180,7 +190,12 @@ export const readPrinted: ListReader = (text) => {
       return {
         ...evidence[line - 1],
         // The rest of the line may say what the host is for.
-        record: { ip: address, name: name ?? '', user, rest: isClear ? removeHost(lines[line - 1] ?? '', name) : '' },
+        record: {
+          ip: address,
+          name: name ?? '',
+          user,
+          rest: isClear ? removeNameAndAddresses(lines[line - 1] ?? '', name) : '',
+        },
         line,
         addresses: [{ address }, ...furtherAddresses],
         ...(isStray && { objection: t`its line differs from the others` }),
@@ -202,7 +217,7 @@ export const readPrinted: ListReader = (text) => {
   };
 };
 
-const removeHost = (text: string, name = ''): string =>
+const removeNameAndAddresses = (text: string, name = ''): string =>
   text
     .slice(0, 5 * NAME_DISTANCE)
     .replaceAll(name, '')
@@ -223,6 +238,7 @@ function describeLines(lines: readonly string[], byLine: readonly Row[][]): (Evi
       text.split(/[\s()]+/).some((word) => /\d/.test(word) && isContainerInterface(word)) && !MAC.test(text);
     return {
       ...readEvidence(text),
+      // An address with one of etcd's ports belongs to a member.
       ...(/\d:23(?:79|80)\b/.test(text) && { groups: ['etcd'] }),
       ...(isBridge && /\.[01]$/.test(first?.address ?? '') && { objection: t`a container network` }),
     };

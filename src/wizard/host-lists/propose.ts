@@ -30,15 +30,17 @@ export function proposeHosts({ entries, scope, note, doubt }: HostList): HostPro
     return [{ ...evidence, host, entry, groups: evidence.groups ?? [], addresses }];
   });
   if (found.length < entries.length || found.length === 0) return undefined;
+  // The scope is "chosen" for hosts that the user typed, "inventory" for a written list, and "survey" for a network
+  // scan.
   const merged = scope === 'chosen' ? found : mergeRepeated(found, scope === 'survey');
   const ranked = rankAddresses(merged.map(({ addresses }) => addresses));
   const hosts = merged.map((each, index) => {
     const { addresses = [], hasOpenAddress = false } = ranked[index] ?? {};
     return { ...each, addresses, hasOpenAddress, host: withAddress(each.host, addresses[0]?.address) };
   });
-  // Without a usable address, the error about the addresses is the most helpful answer.
-  const isDecided = scope === 'chosen' || hosts.every(({ host }) => findProblem(host) !== undefined);
-  const choice = isDecided ? undefined : preselect(hosts, scope === 'survey');
+  // Typed hosts are all selected. So are hosts that all have an unusable address, so that the user sees that error.
+  const selectsAll = scope === 'chosen' || hosts.every(({ host }) => findProblem(host) !== undefined);
+  const choice = selectsAll ? undefined : preselect(hosts, scope === 'survey');
   const candidates = hosts.map(
     (each): Candidate => ({
       ...each.entry,
@@ -60,7 +62,10 @@ export function proposeHosts({ entries, scope, note, doubt }: HostList): HostPro
   };
 }
 
-/** A few hosts that were typed, and all of which are used, need no confirmation. */
+/**
+ * Whether the user has to confirm the proposal. Typed hosts need no confirmation. Neither do a few plain lines (entries
+ * with `text`) that are all selected and have one address each.
+ */
 export const needsReview = ({ scope }: HostList, { candidates, doubt }: HostProposal): boolean =>
   candidates.some(({ problem }) => problem === undefined) &&
   scope !== 'chosen' &&
@@ -71,6 +76,7 @@ export const needsReview = ({ scope }: HostList, { candidates, doubt }: HostProp
 const findProblem = ({ address }: ListedHost): string | undefined =>
   isDnsName(address) ? undefined : validateAddress(address);
 
+/** Sets the host's address, and drops a separate SSH address that is now the same. */
 export function withAddress(host: ListedHost, address = host.address): ListedHost {
   return { ...host, address, ...(host.ssh?.host === address && { ssh: { ...host.ssh, host: undefined } }) };
 }
@@ -84,12 +90,13 @@ function mergeRepeated(found: readonly MergedHost[], isSurvey: boolean): MergedH
     const sameAddress =
       isIP(address) !== 0 && validateAddress(address) === undefined ? byAddress.get(address) : undefined;
     const sameName = name === undefined ? undefined : byName.get(name);
-    // In a list that someone wrote, two hosts with one address are a typo.
+    // In a survey, one address may appear under several names. In a written list, that is a typo and is not merged.
     const isAlias =
       isSurvey && (each.entry.line !== undefined || name === undefined || sameAddress?.host.name === undefined);
     const isRepeated =
       sameAddress?.host.name === name && sameAddress?.host.ssh?.host === each.host.ssh?.host && !each.entry.text;
     const isSameHost = isAlias || isRepeated;
+    // One of the two addresses is IPv4, the other IPv6.
     const isOtherFamily = sameName && isIP(sameName.host.address) + isIP(address) === 4 + 6;
     const earlierHost = (isSameHost && sameAddress) || (isOtherFamily && sameName);
     if (earlierHost) {
@@ -106,19 +113,23 @@ function mergeRepeated(found: readonly MergedHost[], isSurvey: boolean): MergedH
   return hosts;
 }
 
+/** Describes the first selected host for which the user still has to choose among several addresses. */
 export function describeOpenAddress(candidates: readonly Candidate[]): string | undefined {
   const open = candidates.find(({ isSelected, hasOpenAddress }) => isSelected && hasOpenAddress);
   return open && t`${getLabel(open)} has several addresses, and the list does not say which one etcd should use.`;
 }
 
-/** New Pis all have the same name, but their MAC addresses show that they are different hosts. */
+/**
+ * Warns about entries with the same name, except those with a MAC address (`vendor`): new Pis all have the same name,
+ * and are still different hosts.
+ */
 function describeSameName(hosts: readonly FoundHost[]): string | undefined {
   const names = hosts.flatMap(({ host, vendor }) => (vendor === undefined ? (host.name?.toLowerCase() ?? []) : []));
   const repeated = names.sort().find((name, index) => name === names[index + 1]);
   return repeated && t`Several entries are named ${repeated}; they may be the same host.`;
 }
 
-/** Anything but a valid name or an address may be a password. A host that has only its name does not repeat it. */
+/** The address to display, or "-" if it only repeats the name or is invalid. Invalid text may be a password. */
 export const getShownAddress = ({ host: { name, address } }: Candidate): string =>
   address !== name && (isAddressLike(address) || isDnsName(address)) ? address : '-';
 
@@ -126,7 +137,7 @@ const getLabel = (candidate: Candidate): string => candidate.host.name ?? getSho
 
 function summarize(candidates: readonly Candidate[], group: string | undefined): string | undefined {
   const skipped = candidates.filter(({ isSelected }) => !isSelected);
-  const others = skipped.length;
+  const skippedCount = skipped.length;
   const isByGroup = group !== undefined && skipped.every(({ groups }) => !groups.includes(group));
   const chosen = candidates.flatMap((each) =>
     each.isSelected && each.addresses.filter(({ isSecondary }) => !isSecondary).length > 1
@@ -136,10 +147,10 @@ function summarize(candidates: readonly Candidate[], group: string | undefined):
   const reasons = skipped.map((each) => `${getLabel(each)} (${each.reason})`);
   const describeSkipped = (): string =>
     isByGroup
-      ? t`Only the hosts in group ${abbreviate(group)} are used; ${formatCount(others, 'other host')} in the list ${pluralize(others, t`is`, t`are`)} skipped.`
+      ? t`Only the hosts in group ${abbreviate(group)} are used; ${formatCount(skippedCount, 'other host')} in the list ${pluralize(skippedCount, t`is`, t`are`)} skipped.`
       : t`Skipped: ${formatSome(reasons, 5)}.`;
   return joinNotes(
-    others === 0 ? undefined : describeSkipped(),
+    skippedCount === 0 ? undefined : describeSkipped(),
     chosen.length === 0 ? undefined : t`Chosen from several addresses: ${formatSome(chosen, 5)}.`,
   );
 }

@@ -7,7 +7,7 @@ const RANGE = /[[{](\d{1,9})(?:[:–-]|\.\.)(\d{1,9})[\]}]/;
  */
 const ADDRESS_RANGE =
   /\b(\d{1,3}\.\d{1,3}\.\d{1,3}\.)(\d{1,3})(?:[–-]|\.\.| (?:[–-]|to|à|до|至|到) (?=\1))(?:\1)?(\d{1,3})(?![\w.])/;
-/** `10.0.11.1/2/3`; with one number it is the size of a network. */
+/** Three or more addresses written as `10.0.11.1/2/3`. A single slash would be a CIDR prefix length. */
 const SLASHED_ADDRESSES = /^(.*\d{1,3}\.\d{1,3}\.\d{1,3}\.)(\d{1,3}(?:\/\d{1,3}){2,})$/;
 /** `pi1-3`: a single name, unless it is paired with as many addresses. */
 const BARE_NAME_RANGE = /^([a-z][\w-]*?)(\d{1,9})(?:[–-]|\.\.)(\d{1,9})$/i;
@@ -31,11 +31,13 @@ export function expandLine(line: string): string[] {
   const words = line.replace(ADDRESS_RANGE, '$1[$2-$3]').split(/(\s+|=)/);
   const expandedWords = words.map(expandWord);
   const count = Math.max(...expandedWords.map((each) => each.length));
+  // A name such as `pi1-3` is expanded only if that gives as many values as the longest range.
   const parts = expandedWords.map((part, index) => {
     const named = expandRange((words[index] ?? '').replace(BARE_NAME_RANGE, '$1[$2-$3]'));
     return part.length === 1 && named.length === count ? named : part;
   });
-  if (count === 1 || parts.some(({ length }) => length > 1 && length < count)) return [line];
+  const hasUnequalRanges = parts.some(({ length }) => length > 1 && length < count);
+  if (count === 1 || hasUnequalRanges) return [line];
   return Array.from({ length: count }, (_, step) => parts.map((each) => each[step] ?? each[0]).join(''));
 }
 

@@ -22,8 +22,9 @@ import { isAddressLike } from './words.ts';
 const READERS: readonly ListReader[] = [readIniInventory, readAssignments, readSettings, readTable, readLines];
 
 export function readList(text: string): ListResult {
-  const normal = normalizeText(text);
-  return typeof normal === 'string' ? finishList(normal, readText(normal)) : normal;
+  const normalized = normalizeText(text);
+  // Anything but a string is a problem, such as a text that is too long.
+  return typeof normalized === 'string' ? finishList(normalized, readText(normalized)) : normalized;
 }
 
 const finishList = (text: string, list: ListResult): ListResult =>
@@ -31,12 +32,12 @@ const finishList = (text: string, list: ListResult): ListResult =>
 
 function readText(text: string): ListResult {
   const list = applyReaders(text, READERS);
-  const printed = isUnclear(text, list) ? readPrinted(text) : undefined;
-  if (printed === undefined) return list;
+  const fallback = isUnclear(text, list) ? readPrinted(text) : undefined;
+  if (fallback === undefined) return list;
   // The error of a table is more helpful than a guess: with a header row, its names and logins are not lost.
-  const isGuess = 'doubt' in printed && printed.doubt !== undefined;
+  const isGuess = 'doubt' in fallback && fallback.doubt !== undefined;
   const prefersTableError = isGuess && 'problem' in list && readTable(text) !== undefined;
-  return prefersTableError ? list : printed;
+  return prefersTableError ? list : fallback;
 }
 
 /** YAML with a block or a list of fields, or JSON. `pi1: 10.0.11.1` is a line like any other. */
@@ -46,29 +47,30 @@ export const isDocument = (text: string): boolean =>
 
 /** Also reads YAML, whose parser is loaded only for this. */
 export async function readListOrDocument(text: string): Promise<ListResult> {
-  const normal = normalizeText(text);
-  if (typeof normal !== 'string') return normal;
-  return finishList(normal, isDocument(normal) ? await readAsDocument(normal) : readText(normal));
+  const normalized = normalizeText(text);
+  if (typeof normalized !== 'string') return normalized;
+  return finishList(normalized, isDocument(normalized) ? await readAsDocument(normalized) : readText(normalized));
 }
 
-async function readAsDocument(normal: string): Promise<ListResult> {
+async function readAsDocument(normalized: string): Promise<ListResult> {
   const { readDocument, explainSyntaxError } = await import('./documents.ts');
-  const document = readIniInventory(normal) ?? readDocument(normal);
-  const list = applyReaders(normal, [() => document, ...READERS]);
+  const document = readIniInventory(normalized) ?? readDocument(normalized);
+  const list = applyReaders(normalized, [() => document, ...READERS]);
   const isValid = !('problem' in list) && list.entries.every(({ host }) => !('problem' in host));
   if (isValid && document !== undefined) return list;
-  const lines = normal.split('\n').filter((each) => /\w/.test(each));
+  const lines = normalized.split('\n').filter((each) => /\w/.test(each));
   const isYaml =
     lines.filter((each) => /^\s*(?:- +)?["']?[\w./@-]+["']?:(?:\s|$)/.test(each)).length * 2 > lines.length;
   // Read line by line, nested YAML would lose its groups and names.
+  // So this collects the indentations at which blocks begin; more than one means nesting.
   const levels = new Set(lines.flatMap((each) => /^(\s*)(?:\S+:\s*$|(?=- +\w+: ))/.exec(each)?.[1] ?? []));
   const isNested = isYaml && levels.size > 1;
   if (isValid && !isNested) return list;
-  const problem = explainSyntaxError(normal);
+  const problem = explainSyntaxError(normalized);
   if (problem === undefined) return list;
   // Notes with bullets and some configuration files only look like YAML.
-  const isBroken = isNested || (isYaml && /^ *\t/m.test(normal));
-  return (isBroken ? undefined : readPrinted(normal)) ?? { problem };
+  const isBroken = isNested || (isYaml && /^ *\t/m.test(normalized));
+  return (isBroken ? undefined : readPrinted(normalized)) ?? { problem };
 }
 
 function applyReaders(text: string, readers: readonly ListReader[]): ListResult {
@@ -85,10 +87,12 @@ function applyReaders(text: string, readers: readonly ListReader[]): ListResult 
 const isPrintedLine = (line: string): boolean =>
   line.trim().split(/\s+/, 6).length === 6 || /(?:[\da-f]{2}:){5}[\da-f]{2}/i.test(line);
 
+/** Only entries that were read as typed lines have `text`. */
 const isStructured = (list: ListResult): boolean => !('problem' in list) && list.entries[0]?.text === undefined;
 
 /**
- * Whether the readers' result is so poor that the fallback reader should try. A few typed lines with a mistake are not.
+ * Whether the readers' result is so poor that the fallback reader should try. A few typed lines with a mistake do not
+ * count as poor: the user should correct them.
  */
 function isUnclear(text: string, list: ListResult): boolean {
   // A line of a program, such as `node.vm.network "private_network", ip: "10.0.11.1"`.
@@ -115,8 +119,6 @@ const LIST_STARTS = [
   /^.*[[{(]$/,
 ];
 
-/**
- * Whether a line has a meaning only with the lines after it, or is one of many, so that the whole paste must be read.
- */
+/** Whether a line looks like the start of a pasted list, so that the lines after it must be read together with it. */
 export const isListStart = (line: string): boolean =>
   LIST_STARTS.some((pattern) => pattern.test(line)) || isPrintedLine(line) || isTitleLine(line);

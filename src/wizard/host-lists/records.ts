@@ -19,11 +19,12 @@ import { findAddresses, findLabeledAddresses, isAddressLike, isInterface, splitV
 export type HostRecord = Readonly<Record<string, string>>;
 
 /** Reads a field by its most specific title that has a usable value. Ansible's `{{ … }}` templates are not usable. */
-const readField = (record: HostRecord, field: ListField, isFine = (_value: string) => true): string | undefined =>
+const readField = (record: HostRecord, field: ListField, isUsable = (_value: string) => true): string | undefined =>
   FIELD_TITLES[field]
     .map((title) => record[title]?.trim() ?? '')
-    .find((each) => each !== '' && !each.includes('{{') && isFine(each));
+    .find((each) => each !== '' && !each.includes('{{') && isUsable(each));
 
+/** Skips values that only stand under a name's title: addresses, interfaces, and the number in a "machine" column. */
 export const readName = (record: HostRecord): string | undefined =>
   readField(
     record,
@@ -116,24 +117,25 @@ const readSshArguments = (record: HostRecord): string =>
 /** A single jump host, from a field of its own or from arguments for ssh. */
 function readJump(record: HostRecord): string | undefined {
   const options = readSshArguments(record).replace(/["']/g, ' ');
-  const [, direct] = /(?:ProxyJump[= ]|(?:^|\s)-J)\s*([\w.@:-]+)(?:\s|$)/i.exec(options) ?? [];
-  const [, before, after] =
+  const [, proxyJump] = /(?:ProxyJump[= ]|(?:^|\s)-J)\s*([\w.@:-]+)(?:\s|$)/i.exec(options) ?? [];
+  // In `ProxyCommand ssh -W %h:%p`, the jump host may stand before or after -W.
+  const [, hostBeforeFlag, hostAfterFlag] =
     /ProxyCommand[= ]\s*ssh (?:-q )?(?:(\w[\w.@-]*) (?:-q )?)?-W %h:%p(?: -q)?(?: (\w[\w.@-]*))?\s*(?:-o|$)/i.exec(
       options,
     ) ?? [];
   const { sshbastionaddress: address, sshbastionuser: user, sshbastionport: port } = record;
   const bastion = address && `${user ? `${user}@` : ''}${address}${port ? `:${port}` : ''}`;
-  return readField(record, 'jump') ?? direct ?? before ?? after ?? (bastion || undefined);
+  return readField(record, 'jump') ?? proxyJump ?? hostBeforeFlag ?? hostAfterFlag ?? (bastion || undefined);
 }
 
 /** The address is empty if the record has none. */
 function toListedHost(record: HostRecord): { host: ListedHost; addresses: ListedAddress[] } {
-  const title = readName(record);
-  const dnsNames = [...splitValues(readField(record, 'dnsNames') ?? ''), title ?? '']
+  const listedName = readName(record);
+  const dnsNames = [...splitValues(readField(record, 'dnsNames') ?? ''), listedName ?? '']
     .map(trimAddress)
     .filter((each) => each.includes('.') && isDnsName(each));
   const isTarget = (value: string) => isIP(trimAddress(value)) !== 0 || isDnsName(trimAddress(value));
-  // Without a title for SSH, `address` is the SSH address: KubeKey uses it so beside an internal one.
+  // The field "login" is the address for SSH. Without it, `address` is used, which is what KubeKey means by that key.
   const sshAddress =
     readField(record, 'login', isTarget) ??
     [record.address ?? ''].find((each) => isIP(each) !== 0) ??
@@ -142,7 +144,7 @@ function toListedHost(record: HostRecord): { host: ListedHost; addresses: Listed
   const etcdAddress = pickAddress(etcdAddressText);
   const addressAsName = readField(record, 'name', (value) => isIP(trimAddress(value)) !== 0);
   const dnsAddress = readField(record, 'address', (value) => value.includes('.') && isDnsName(trimAddress(value)));
-  // A mistyped address is kept so that it is reported. The host's name might resolve to another one than was meant.
+  // A mistyped address is kept so that it is reported. Falling back to the name could lead to a different host.
   const mistypedLogin = readField(record, 'login', isAddressLike);
   const otherAddresses = Object.entries(record).flatMap(([key, text]) =>
     isAddressTitle(key) ? findLabeledAddresses(text) : [],
@@ -150,7 +152,8 @@ function toListedHost(record: HostRecord): { host: ListedHost; addresses: Listed
   // Ansible connects to the host's name, whatever its other variables are.
   const mainAddress =
     etcdAddress ?? sshAddress ?? addressAsName ?? mistypedLogin ?? dnsAddress ?? record.inventoryhostname;
-  const address = etcdAddress ?? trimAddress(mainAddress ?? otherAddresses[0]?.address ?? dnsNames[0] ?? title ?? '');
+  const address =
+    etcdAddress ?? trimAddress(mainAddress ?? otherAddresses[0]?.address ?? dnsNames[0] ?? listedName ?? '');
   const mainAddresses =
     mainAddress === undefined
       ? otherAddresses
@@ -166,12 +169,13 @@ function toListedHost(record: HostRecord): { host: ListedHost; addresses: Listed
     jump: readJump(record),
   };
   const host = {
-    name: title === undefined ? undefined : toMemberName(title),
+    name: listedName === undefined ? undefined : toMemberName(listedName),
     address,
     dnsNames: address.includes('.') && isDnsName(address) ? [address, ...dnsNames] : dnsNames,
     zone: readField(record, 'zone'),
     ssh,
   };
+  // If the chosen address is public, columns with unknown titles are searched for a private alternative.
   const untitledAddresses = Object.entries(record).flatMap(([key, text]) =>
     isPublicAddress(address) && findField(key) === undefined && /^\d/.test(text) ? findLabeledAddresses(text) : [],
   );
@@ -179,12 +183,14 @@ function toListedHost(record: HostRecord): { host: ListedHost; addresses: Listed
   return { host, addresses: [...mainAddresses, { address }, ...secondary] };
 }
 
-/** Spreadsheets write 2222 as "2222.0", "2222,00" or "2,222". Any other number is returned as NaN, for its error. */
+/**
+ * Spreadsheets write 2222 as "2222.0", "2222,00" or "2,222". Invalid text becomes NaN, which validation reports later.
+ */
 const readPort = (text: string | undefined): number | undefined =>
   text === undefined ? undefined : Number(text.replace(/[.,]0{1,2}$/, '').replace(/^(\d{1,2})[.,' ](\d{3})$/, '$1$2'));
 
 /**
- * Some lists give the IPv4 and the IPv6 address of a host in one value. A mistyped address is returned for its error.
+ * Picks the first address of a value that may have several. A mistyped one is returned too, so that it gets reported.
  */
 function pickAddress(text: string): string | undefined {
   const mistyped = splitValues(text).find((each) => /^\d+(\.\d*)+$/.test(each));

@@ -7,6 +7,7 @@ import { getShownAddress, withAddress } from './propose.ts';
 import type { Candidate, HostList, HostProposal, ListedAddress } from './types.ts';
 
 const MAX_SHOWN = 50;
+const MAX_COLUMN_WIDTH = 24;
 
 export const chooseAddress = (candidate: Candidate, address: string): Candidate => ({
   ...candidate,
@@ -17,7 +18,7 @@ export const chooseAddress = (candidate: Candidate, address: string): Candidate 
 /**
  * Selects exactly the hosts that the words refer to. An address also becomes its host's address.
  * @param words names, addresses, groups, or "all"
- * @returns also the words that refer to a host
+ * @returns the updated candidates, and in `used` the words that matched some host
  */
 export function selectByWords(
   candidates: readonly Candidate[],
@@ -45,6 +46,7 @@ export function listSelectedWords(candidates: readonly Candidate[]): string[] {
     .map((each) => {
       const { name } = each.host;
       const isUnique = name !== undefined && candidates.every((other) => other === each || other.host.name !== name);
+      // An address is used where the name is ambiguous, or where the host's address still has to be chosen.
       return isUnique && !each.hasOpenAddress ? name : getShownAddress(each);
     });
 }
@@ -74,7 +76,7 @@ export function prepareReview(proposal: HostProposal, present: readonly { addres
   return { ...proposal, candidates };
 }
 
-/** The candidates of a list that cannot be confirmed on screen. */
+/** Lists the candidates for the error that a non-interactive run prints when a list needs the user's confirmation. */
 export function formatRefusal({ candidates }: HostProposal): string[] {
   // A scan of a whole network would fill the terminal.
   const shown = candidates.filter(({ isSelected }, index) => isSelected || index < MAX_SHOWN);
@@ -88,7 +90,7 @@ export const formatAddress = ({ address, label }: ListedAddress): string =>
 /** `[x] pi1  10.0.11.1  in group etcd`, in columns, with further addresses on a second line. */
 export function formatCandidates(candidates: readonly Candidate[], isNumbered = false): string[] {
   const pad = (texts: string[]) => {
-    const widest = Math.min(24, Math.max(...texts.map(({ length }) => length)));
+    const widest = Math.min(MAX_COLUMN_WIDTH, Math.max(...texts.map(({ length }) => length)));
     return texts.map((text) => (widest === 0 ? '' : `${text.padEnd(widest)}  `));
   };
   const names = pad(candidates.map(({ host }) => host.name ?? ''));

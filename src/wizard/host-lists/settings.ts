@@ -21,7 +21,7 @@ const MAX_LENGTH = 512;
 interface Group {
   values: Record<string, string>;
   line: number;
-  /** The title of its block: the host's name, unless other blocks have it, too. */
+  /** The title of its block. It serves as the host's name, unless other blocks have the same title. */
   title?: string;
   /** Settings that describe the host, but do not start or end a group. */
   details?: Record<string, string>;
@@ -115,7 +115,7 @@ function parseSetting(text: string): Setting | undefined {
   const name = title ?? word;
   const isAssignment = title !== undefined;
   const normalName = normalizeTitle(name);
-  // In `Server: 10.0.11.1`, the title of a name holds the address.
+  // "Server" usually introduces a name, but in `Server: 10.0.11.1` its value is the address.
   const key = isAssignment && findField(normalName) === 'name' && isAddressLike(value) ? 'ip' : normalName;
   return key === '' ? undefined : { path, name, key, value, isAssignment };
 }
@@ -134,8 +134,8 @@ function addSetting(group: Group, { name, key, value, isAssignment }: Setting, o
 function toList(groups: readonly Group[]): HostList | undefined {
   const groupsWithAddress = groups.filter(({ values }) => hasAddress(values));
   // Some group must have more than an address. Otherwise these are typed lines, such as one with a host named "server".
-  if (!groupsWithAddress.some(({ values, title }) => Object.keys(values).length > (title === undefined ? 1 : 0)))
-    return undefined;
+  const hasMoreThanAddress = ({ values, title }: Group) => Object.keys(values).length > (title === undefined ? 1 : 0);
+  if (!groupsWithAddress.some(hasMoreThanAddress)) return undefined;
   // A `Host` of ~/.ssh/config is listed even without an address, unless it is a pattern such as `*`.
   const hosts = groups.filter(({ values }) => hasAddress(values) || !/^$|[*?]/.test(values.host ?? ''));
   const titles = groupsWithAddress.map(({ title }) => title);
@@ -150,6 +150,8 @@ function toList(groups: readonly Group[]): HostList | undefined {
       ...(!hasAddress(values) && { objection: t`no IP address` }),
     };
   });
+  // DHCP leases (with a MAC) and ~/.ssh/config (Host with HostName) list all kinds of devices, which makes them a
+  // "survey".
   const isSurvey = hosts.some(({ values, details }) => details?.mac || (values.host && values.hostname));
   const hasSharedProxy = groups.some(
     (each) => (each.values.proxyjump ?? each.details?.proxycommand) && /[*?]/.test(each.values.host ?? ''),

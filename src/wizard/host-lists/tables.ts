@@ -43,8 +43,8 @@ const isMisread = (text: string, list: ListResult): boolean =>
   !list.entries.some(({ host }) => !('problem' in host) && isAddressLike(host.address));
 
 /**
- * Reads CSV: a quoted cell may contain the delimiter and line breaks. Drops rows without text, and lines of a wiki's
- * table.
+ * Reads CSV: a quoted cell may contain the delimiter and line breaks. Drops empty rows, comments, and rules such as
+ * `|---|---|`.
  */
 function splitRows(text: string, delimiter: string): Row[] {
   const rows: Row[] = [];
@@ -81,10 +81,10 @@ function splitRows(text: string, delimiter: string): Row[] {
 const EMPTY = /^(<none>|<unknown>|none|\[?n\/a\]?|[-—*]+)$/i;
 
 function readTitled(rows: readonly Row[]): ListResult | undefined {
-  const at = rows.slice(0, MAX_LINES_ABOVE).findIndex(({ cells }) => isTitleRow(cells));
-  const titles = rows[at]?.cells.map(normalizeTitle);
+  const headerIndex = rows.slice(0, MAX_LINES_ABOVE).findIndex(({ cells }) => isTitleRow(cells));
+  const titles = rows[headerIndex]?.cells.map(normalizeTitle);
   // A single cell is a heading between the hosts.
-  const hosts = joinContinued(rows.slice(at + 1)).filter(
+  const hosts = joinContinued(rows.slice(headerIndex + 1)).filter(
     ({ cells }) => titles?.length === 1 || cells.filter(Boolean).length > 1,
   );
   if (titles === undefined) return undefined;
@@ -104,8 +104,8 @@ function joinContinued(rows: readonly Row[]): Row[] {
   return joined;
 }
 
-/** @param others lines that are no hosts */
-function readRecords(titles: readonly string[], rows: readonly Row[], others: readonly number[] = []): HostList {
+/** @param skippedLines the numbers of the lines that are not hosts */
+function readRecords(titles: readonly string[], rows: readonly Row[], skippedLines: readonly number[] = []): HostList {
   const records = rows.map(({ cells, line }) => {
     const record: Record<string, string> = {};
     for (const [index, title] of titles.entries()) record[title] ||= (cells[index] ?? '').replace(EMPTY, '');
@@ -115,14 +115,14 @@ function readRecords(titles: readonly string[], rows: readonly Row[], others: re
   return {
     entries: toEntries(records.filter(({ record }) => !isSum(record))),
     scope: titles.some(isObservedTitle) ? 'survey' : 'inventory',
-    note: describeOtherLines([...others, ...sums]),
+    note: describeOtherLines([...skippedLines, ...sums]),
   };
 }
 
 /** `Total;2` below the hosts: a number in place of an address. */
 const isSum = (record: HostRecord): boolean => {
-  const places = Object.entries(record).filter(([title, text]) => text !== '' && findField(title) === 'address');
-  return places.length > 0 && places.every(([, text]) => /^\d+$/.test(text));
+  const addressCells = Object.entries(record).filter(([title, text]) => text !== '' && findField(title) === 'address');
+  return addressCells.length > 0 && addressCells.every(([, text]) => /^\d+$/.test(text));
 };
 
 function isTitleRow(cells: readonly string[]): boolean {
@@ -131,7 +131,7 @@ function isTitleRow(cells: readonly string[]): boolean {
   return isTitled && !cells.some((each) => isAddressLike(trimAddress(each)));
 }
 
-/** Two titles of columns; a single one may be the name of a host. */
+/** Whether a line is a header row. It needs two known titles, because a single one may be the name of a host. */
 export const isTitleLine = (line: string): boolean =>
   isTitleRow(line.split(/[\t;|,]|\s+/)) && line.split(/[\t;|,]|\s+/).filter(findField).length > 1;
 
@@ -216,25 +216,28 @@ const isAddressCell = (cell: string): boolean =>
   findAddresses(cell).length > 0 || (cell.includes('.') && isDnsName(trimAddress(cell)));
 
 /** Salvages a row that does not line up with the titles: its addresses, and its first word if names come first. */
-function findCells(row: string, fields: readonly unknown[], address: number): string[] | undefined {
+function findCells(row: string, fields: readonly unknown[], addressColumn: number): string[] | undefined {
   const found = findAddresses(row).map((each) => each.address);
   if (found.length === 0) return undefined;
   return fields.map((field, index) => {
-    if (index === address) return found.join(' ');
+    if (index === addressColumn) return found.join(' ');
     return index === 0 && field === 'name' ? (row.trim().split(/\s+/)[0] ?? '') : '';
   });
 }
 
 const WIDE_GAP = /\S\s{2,}\S/;
 
-/** Titles have spaces if there are wider gaps between them. */
+/**
+ * Splits a header line into titles. If the line has wide gaps, a single space belongs to a title, as in "IP Address".
+ */
 function splitColumns(line: string): { cell: string; start: number }[] {
   const pattern = WIDE_GAP.test(line) ? /\S+(?: \S+)*/g : /\S+/g;
   return [...line.matchAll(pattern)].map(({ 0: cell, index }) => ({ cell, start: index }));
 }
 
 /**
- * Puts each word below the title that begins at or before it; a copied table may lack the first space.
+ * Puts each word below the last title that begins at most one column after it. That tolerance is for a copied table,
+ * which may lack its first space.
  * @returns a list with the row's cells, or an empty list if a cell would contain a wide gap
  */
 function placeWords(row: string, columns: readonly { start: number }[]): string[][] {
@@ -253,7 +256,7 @@ function placeWords(row: string, columns: readonly { start: number }[]): string[
 }
 
 /** Infers missing column titles from the shape of the cells. Each title is used once. */
-const COLUMN_SHAPES: readonly (readonly [title: string, isFine: (cell: string, row: number) => boolean])[] = [
+const COLUMN_SHAPES: readonly (readonly [title: string, matches: (cell: string, row: number) => boolean])[] = [
   ['ip', (cell) => isAddressLike(trimAddress(cell.replace(/^.*@/, '')))],
   ['number', (cell, row) => cell.replace(/\.$/, '') === String(row + 1)],
   ['user', isUsualLogin],
@@ -275,10 +278,11 @@ function readUntitled(rows: readonly Row[], delimiter: string): ListResult | und
     const isUnique = new Set(cells).size === cells.length;
     const [title = 'unknown'] =
       COLUMN_SHAPES.find(
-        ([name, isFine]) =>
+        ([name, matches]) =>
           !titles.includes(name) &&
+          // Host names must be unique, and the address column must have no empty cell.
           (name !== 'name' || isUnique) &&
-          cells.every((cell, row) => (cell === '' ? name !== 'ip' : isFine(cell, row))),
+          cells.every((cell, row) => (cell === '' ? name !== 'ip' : matches(cell, row))),
       ) ?? [];
     titles.push(cells.every((each) => each === '') ? 'empty' : title);
   }
@@ -291,13 +295,13 @@ function readUntitled(rows: readonly Row[], delimiter: string): ListResult | und
   // Rows of bare words may be names with passwords, which must not be sent to a resolver. One series (pi1, pi2, …) is
   // safe.
   const stems = new Set(rows.flatMap(({ cells }) => cells.filter(Boolean).map((each) => each.replace(/\d+$/, ''))));
-  const isUnclear =
+  const mayHavePasswords =
     rows.length > 1 &&
     stems.size > 1 &&
     !titles.includes('ip') &&
     rows.every(({ cells }) => cells.filter(Boolean).length > 1 && cells.some((each) => /^[^.@]+$/.test(each)));
-  if ((isFlat && !isUnclear) || isHostsFile) return undefined;
-  return isUnclear || titles.includes('unknown')
+  if ((isFlat && !mayHavePasswords) || isHostsFile) return undefined;
+  return mayHavePasswords || titles.includes('unknown')
     ? { problem: t`Add a header row to this table, such as: name;address;user;zone.` }
     : readRecords(titles, rows);
 }

@@ -6,11 +6,13 @@ import { findAddresses } from './words.ts';
 export const MAX_CHARACTERS = 256 * 1024;
 const MAX_LINES = 10_000;
 
-/** Characters that word processors, chats and web pages put in place of the typed ones. */
+/** Undoes what word processors, chats and terminals do to text, and strips what surrounds the hosts. */
 const REPLACEMENTS: readonly [RegExp, string][] = [
+  // Byte order marks and zero-width characters.
   [/[\ufeff\u200b\u2060]/g, ''],
   // Colors of a terminal.
   [/\u001b\[[0-9;]*[mK]/g, ''],
+  // Other line breaks, other spaces, and Chinese commas.
   [/\r\n?|[\u0085\u2028\u2029]/g, '\n'],
   [/[\u00a0\u2000-\u200a\u202f\u3000]/g, ' '],
   [/[\uff0c\u3001]/g, ','],
@@ -23,6 +25,7 @@ const REPLACEMENTS: readonly [RegExp, string][] = [
     /^(?:[\w.-]+@[\w.-]+:[~/]\S* ?[$#]|\[[\w.-]+@[^\]\n]+\] ?[$#>]|\$(?= [a-z-]+ ))(?! ssh(?:-copy-id)? )(?: .*)?$/gm,
     '',
   ],
+  // Fullwidth semicolons and colons, and typographic quotes.
   [/\uff1b/g, ';'],
   [/\uff1a/g, ':'],
   [/[\u201c-\u201f\u00ab\u00bb]/g, '"'],
@@ -40,7 +43,10 @@ const REPLACEMENTS: readonly [RegExp, string][] = [
 const INITIAL_CLUSTER =
   /^[ \t]*(?:- +|export +)?(?:ETCD_INITIAL_CLUSTER|(?:--)?initial-cluster)[=: ] *["']?([^"'\s]+)["']?[ \\]*$/m;
 
-/** etcd's own settings name the members, so the rest of such a file is irrelevant unless it has their addresses. */
+/**
+ * Reduces an etcd configuration to its initial-cluster value, which lists the members. It keeps the whole text if that
+ * value has only names and the addresses are elsewhere in the text.
+ */
 function extractMembers(text: string): string {
   const [line = '', members = ''] = INITIAL_CLUSTER.exec(text) ?? [];
   return line !== '' && (findAddresses(members).length > 0 || findAddresses(text).length === 0) ? members : text;
@@ -56,7 +62,7 @@ export function normalizeText(text: string): string | { problem: string } {
   if (/(?:[[{]\s?){50}/.test(text)) return { problem: NESTED_TOO_DEEPLY };
   const normal = REPLACEMENTS.reduce((before, [from, to]) => before.replace(from, to), text);
   let lines = 1;
-  // A break at the end begins no line.
+  // Counts the lines. A line break at the very end does not start another one.
   for (let at = normal.indexOf('\n'); at >= 0 && at < normal.length - 1; at = normal.indexOf('\n', at + 1)) lines++;
   return lines > MAX_LINES
     ? { problem: t`This host list is too long: the limit is ${MAX_LINES} lines.` }

@@ -3,7 +3,8 @@
 /**
  * Titles of values by what they mean, the more specific first: variables of Ansible and kubespray, fields of KubeKey,
  * k0sctl, RKE and profiles, keys of configuration files, titles of spreadsheets in the program's languages and in
- * German. etcd listens on the private address; SSH may use another one.
+ * German. `address` is the (private) address on which etcd listens; `login` is the address for SSH, if it differs.
+ * The spread sublists only keep related titles together.
  */
 const TITLES = {
   name: [
@@ -114,7 +115,9 @@ export const FIELD_TITLES = Object.fromEntries(
   FIELDS.map((field) => [field, TITLES[field].map(normalizeTitle)]),
 ) as unknown as Readonly<Record<ListField, readonly string[]>>;
 
-/** A title of two fields belongs to the first. */
+/**
+ * A title that two fields list, such as "fqdn", belongs to the first: the reversed order lets it overwrite the other.
+ */
 const FIELD_BY_TITLE = new Map(
   FIELDS.toReversed().flatMap((field) => FIELD_TITLES[field].map((title) => [title, field] as const)),
 );
@@ -124,7 +127,10 @@ export const findField = (title: string): ListField | undefined => FIELD_BY_TITL
 /** A known title of the address for etcd or for SSH. */
 export const isPlaceTitle = (title: string): boolean => ['address', 'login'].includes(findField(title) ?? '');
 
-/** Also unknown ones such as "Storage IP", but not those of a gateway or a management board. */
+/**
+ * Whether a title suggests an address of the host, even an unknown title such as "Storage IP". The address of a gateway
+ * or a management board does not count.
+ */
 export const isAddressTitle = (title: string): boolean =>
   isPlaceTitle(title) ||
   (/(?:ip(?:v?[46])?s?|addr(?:ess(?:es)?)?)\d?$/.test(normalizeTitle(title)) &&

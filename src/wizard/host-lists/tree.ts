@@ -41,6 +41,7 @@ export function readTree(value: unknown): HostList | undefined {
   const hosts = all.filter(({ isService }) => !isService);
   const found = hosts.length >= SMALLEST_CLUSTER ? hosts : all;
   if (found.length === 0) return undefined;
+  // For each prefix of a path, how many hosts lie below it.
   const hostsBelow = new Map<string, number>();
   for (const { path } of found)
     for (const index of path.keys()) hostsBelow.set(toKey(path, index), (hostsBelow.get(toKey(path, index)) ?? 0) + 1);
@@ -49,11 +50,13 @@ export function readTree(value: unknown): HostList | undefined {
     // The outermost key that has only this host below it is its name, unless that key holds a list.
     const nameKey =
       found.length === 1 ? keys.at(-1) : keys.find(({ index }) => hostsBelow.get(toKey(path, index)) === 1);
+    // A numeric part of a path is an array index. Terraform wraps each output in a key "value".
     const isKeyOfList =
       nameKey !== undefined &&
       typeof path.slice(nameKey.index + 1).find((key) => key !== 'value') === 'number' &&
       (found.length > 1 || isRole(nameKey.key) || isAddressTitle(nameKey.key));
     const name = isKeyOfList || readName(record) !== undefined ? undefined : nameKey?.key.replace(ADDRESS_WORDS, '');
+    // The keys above the name are the host's groups. So is the name's own key, if it holds a list or names a role.
     const groups = keys
       .filter(
         ({ key, index }) =>
@@ -64,11 +67,14 @@ export function readTree(value: unknown): HostList | undefined {
   });
   const isOneList = found.length > 1 && new Set(found.map(({ path }) => toKey(path, path.length - 2))).size === 1;
   const isObserved = found.some(({ record }) => Object.keys(record).some(isObservedTitle));
+  // One list that a person wrote is an "inventory". Scattered hosts or a program's output are a less certain "survey".
   return { entries: toEntries(records), scope: isOneList && !isObserved ? 'inventory' : 'survey' };
 }
 
 const isRole = (key: string): boolean => !/\d$/.test(key) && findRole(key) !== undefined;
+/** A map key for the prefix of a path, up to and including the index `last`. */
 const toKey = (path: Path, last: number): string => path.slice(0, last + 1).join('\n');
+/** A key that says nothing about a host's name or group, such as "items" or the title of an address. */
 const isGeneric = (key: string): boolean => /^(?:value|items|data|spec|hosts)$/i.test(key) || isPlaceTitle(key);
 
 function walk(value: unknown, path: Path): Found[] {
@@ -87,7 +93,10 @@ function walk(value: unknown, path: Path): Found[] {
   return findOneHost(object, record, inner, path) ?? addGroup(inner, name);
 }
 
-/** The name of an object with several hosts may say what they are for. */
+/**
+ * The name of an object with several hosts may say what they are for, and then becomes their group. Under a name such
+ * as "dns", only values with an address key count as hosts.
+ */
 function addGroup(hosts: Found[], name = ''): Found[] {
   if (NETWORK_SETTINGS.test(name) || /name-servers$/.test(name)) return hosts.filter(({ isField }) => isField);
   return findRole(name) === undefined ? hosts : hosts.map((each) => ({ group: name, ...each }));
@@ -101,6 +110,7 @@ function findOneHost(
   path: Path,
 ) {
   const name = readName(record);
+  // An inner host with a different name means that this object contains several hosts.
   if (innerAddresses.some((each) => (readName(each.record) ?? name) !== name)) return undefined;
   const fields = innerAddresses.filter(({ isField }) => isField);
   const isNamed = name !== undefined;
@@ -121,7 +131,9 @@ function findOneHost(
   return [{ ...first, path, record: { ...record, ...values, ...(roles && { roles: roles.join() }) } }];
 }
 
-/** `[{ Key: Name, Value: pi1 }]` and `[{ type: InternalIP, address: … }]` are mappings. */
+/**
+ * Turns a list of pairs, such as `[{ Key: Name, Value: pi1 }]` or `[{ type: InternalIP, address: … }]`, into a mapping.
+ */
 function joinPairs(value: unknown): unknown {
   if (!Array.isArray(value) || value.length === 0 || !value.every(isObject)) return value;
   const pairs = value.map((each) => [each.Key ?? each.type, each.Value ?? each.address, Object.keys(each).length]);
@@ -152,7 +164,7 @@ function readLeaf(text: string, path: Path): Found[] {
       ...(user && { user }),
       ...(names[0] && { name: names[0], dns: names.join(' ') }),
     };
-    // With a port it is an endpoint, which may be anywhere.
+    // An address with a port is an endpoint, which may belong to another host than the object around it.
     const isField =
       isPlaceTitle(key) ||
       (isAddressTitle(key) && !/[.\]]\d*:\d+$/.test(word)) ||

@@ -1,7 +1,6 @@
 /**
  * Types for importing a list of hosts. A reader turns text into a `HostList` (read.ts). `proposeHosts` turns that into
- * a
- * `HostProposal` with a preselection (propose.ts), which the user confirms or changes (selection.ts).
+ * a `HostProposal` with a preselection (propose.ts), which the user confirms or changes (selection.ts).
  */
 
 import type { ProfileFile } from '../../profile/schema.ts';
@@ -30,9 +29,12 @@ export interface Evidence {
   addresses?: readonly ListedAddress[];
   /** The first half of its MAC address. */
   vendor?: string;
+  /** It is a Raspberry Pi. */
   isPi?: boolean;
   isOffline?: boolean;
-  /** The role that a field of unknown meaning suggests. It can raise a doubt, but selects nothing. */
+  /**
+   * The role that a field of unknown meaning suggests. It selects no host, but can make the user confirm the selection.
+   */
   hint?: string;
   /** Ansible runs on it. */
   isLocal?: boolean;
@@ -46,9 +48,9 @@ export interface ListEntry {
   evidence?: Evidence;
   /** As typed; only for entries that the user can correct in the input field. */
   text?: string;
-  /** Line from 1. */
+  /** Its line number, from 1. */
   line?: number;
-  /** The list has a name for it that no member can have. */
+  /** The list's name for this host cannot be a member name, so the host gets a generated one. */
   hasUnusableName?: boolean;
   /** Which of its settings were ignored. */
   note?: string;
@@ -77,7 +79,7 @@ export interface Candidate extends Omit<ListEntry, 'host' | 'evidence'> {
   groups: readonly string[];
   /** The best one first. */
   addresses: readonly ListedAddress[];
-  /** Several addresses are equally likely. */
+  /** Several addresses are equally likely, so the user has to choose one. */
   hasOpenAddress: boolean;
   isSelected: boolean;
   /** Why it is or is not preselected, in a few words. */

@@ -33,12 +33,13 @@ export function trimAddress(word: string): string {
   if (scheme === '' && /\.0\/\d+$/.test(rest)) return rest;
   const host = rest.replace(/\/.*$/s, '').replace(/\.$/, '');
   const [, target = host, port = ''] = /^([^:]*|\[[^\]]*\]):(\d*)$/.exec(host) ?? [];
+  // The port of etcd or of a web URL is dropped. Any other port is kept, as the port for SSH.
   return ETCD_PORTS.includes(port) || /^https?:/i.test(scheme) ? target : host;
 }
 
 /**
- * IP addresses anywhere in a text, each once, with their place: `(10.0.11.1)`, `v2:10.0.11.1:3300/0`. Networks, MAC
- * addresses and versions are none.
+ * Finds the IP addresses in a text, each once, with their offsets: `(10.0.11.1)`, `v2:10.0.11.1:3300/0`. It skips
+ * networks, MAC addresses and version numbers.
  */
 export function findAddresses(text: string): { address: string; start: number; end: number }[] {
   const found = new Map<string, { address: string; start: number; end: number }>();
@@ -53,6 +54,7 @@ export function findAddresses(text: string): { address: string; start: number; e
   for (const { 0: address, index: start } of candidates) {
     const end = start + address.length;
     const isNetwork = /[.:]0?$/.test(address) && /^\/\d/.test(text.slice(end, end + 2));
+    // An invalid IPv4 address, such as 10.0.11.999, is kept so that the typo gets reported.
     if ((isIP(address) !== 0 || address.includes('.')) && !isNetwork && !found.has(address))
       found.set(address, { address, start, end });
   }

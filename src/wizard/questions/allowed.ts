@@ -1,4 +1,7 @@
-/** Names that a certificate must carry if its CA also signs for others. */
+/**
+ * The wizard's questions for the names that client and peer certificates must carry. They are asked if the CA also
+ * signs for others, and the user has chosen to limit etcd to certain names (the use "named").
+ */
 import { t } from '../../base/language.ts';
 import { isDnsName } from '../../profile/names.ts';
 import { getSharedUse } from '../ca-capabilities.ts';

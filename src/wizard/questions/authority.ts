@@ -8,15 +8,18 @@ import type { Answers, ProfilePart, QuestionEntry } from '../types.ts';
 
 declare module '../types.ts' {
   interface Answers {
-    /** found: a CA at kubeadm's path. */
+    /** "found": a CA that the wizard discovered where kubeadm keeps its etcd CA. */
     caSource?: 'self-signed' | 'existing' | 'vault' | 'found';
     caFile?: string;
     /** requests: an external CA signs certificate requests. */
     caSigner?: 'key' | 'requests';
     caKey?: string;
-    /** '' for none. */
+    /** The path of the chain file; '' for none. */
     caChain?: string;
-    /** named: the CA signs for others, so etcd accepts only certificates with certain names. */
+    /**
+     * intermediate: it signs a new CA for etcd. dedicated: it signs only for etcd. named: it also signs for others, so
+     * etcd accepts only certain names. shared: it also signs for others, and etcd accepts them all.
+     */
     caUse?: 'intermediate' | 'dedicated' | 'named' | 'shared';
   }
 }
@@ -50,7 +53,7 @@ export const AUTHORITY: readonly QuestionEntry[] = [
     parse: parseCaSource,
     format: formatCaSource,
     toProfile: writeCaSource,
-    // A CA on a host must be discovered again.
+    // For a CA whose files are on a host, this stays unanswered: the connection test has to find that CA again.
     fromProfile: ({ ca = {} }) => (ca.existing?.host === undefined ? { caSource: ca.source ?? 'self-signed' } : {}),
   },
   {
@@ -60,6 +63,7 @@ export const AUTHORITY: readonly QuestionEntry[] = [
     title: t`Where is the CA certificate?`,
     label: t`CA certificate`,
     why: t`The certificate is the public half of the CA. Members and clients get a copy so they know which signatures to trust. Supported formats are PEM, DER and PKCS#12 (.p12 or .pfx, which may also contain the key). The file is not modified. If you do not have one, go back and choose self-signed to have the wizard create a CA.`,
+    // `caSeen` holds what the wizard has read from the certificate file.
     hint: ({ caSeen }) =>
       caSeen === undefined ? t`a file on this computer, such as ~/ca/ca.crt` : t`found: ${caSeen.name}`,
     when: isExisting,

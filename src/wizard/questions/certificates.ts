@@ -15,7 +15,9 @@ import { validateList } from './common.ts';
 
 declare module '../types.ts' {
   interface Answers {
-    /** usual: default certificates; own: ask for each setting; renewed: the usual, and a timer here renews them. */
+    /**
+     * usual: the defaults. own: ask for each setting. renewed: the defaults, and a timer on this computer renews them.
+     */
     certificates?: 'usual' | 'own' | 'renewed';
     keyAlgorithm?: KeyAlgorithm;
     validityDays?: number;
@@ -27,12 +29,15 @@ declare module '../types.ts' {
   }
 }
 
-/** Names and addresses of certificates, also copied from URLs. */
+const MAX_EXTRA_NAMES = 64;
+const MAX_CLIENTS = 256;
+
+/** Splits a list of names and addresses. A pasted URL is reduced to its host. */
 const splitNames = (text: string): string[] => splitWords(text).map(trimAddress);
 const validateNames = (text: string): string | undefined =>
-  validateList(splitNames(text).join(' '), isCertificateName, t`a DNS name or an IP address`, 64);
+  validateList(splitNames(text).join(' '), isCertificateName, t`a DNS name or an IP address`, MAX_EXTRA_NAMES);
 
-const hasOwnCertificates = ({ certificates }: Answers): boolean => certificates === 'own';
+const isCustomized = ({ certificates }: Answers): boolean => certificates === 'own';
 function describeClients(answers: Answers): string {
   const names = listDefaultClients(answers);
   return names.length === 1 ? t`one client named ${names[0]}` : t`clients ${names.join(', ')}`;
@@ -85,7 +90,7 @@ export const CERTIFICATES: readonly QuestionEntry[] = [
       ];
     },
     toProfile: (answers) => {
-      if (hasOwnCertificates(answers)) return {};
+      if (isCustomized(answers)) return {};
       const clients = listDefaultClients(answers);
       return {
         certificates: {
@@ -97,10 +102,10 @@ export const CERTIFICATES: readonly QuestionEntry[] = [
     },
     fromProfile: ({ ca, certificates: { keyAlgorithm, validityDays, clients } = {} }, answers) => {
       const names = clients?.map(({ commonName }) => commonName).join(' ');
-      const isUsual = names === undefined || names === listDefaultClients(answers).join(' ');
+      const hasUsualClients = names === undefined || names === listDefaultClients(answers).join(' ');
       const isLongDefault = validityDays === OWN_CA_DAYS && hasLongDefault({ caSource: ca?.source });
       const hasUsualValidity = validityDays === undefined || isLongDefault;
-      return { certificates: keyAlgorithm === undefined && hasUsualValidity && isUsual ? 'usual' : 'own' };
+      return { certificates: keyAlgorithm === undefined && hasUsualValidity && hasUsualClients ? 'usual' : 'own' };
     },
   },
   {
@@ -110,7 +115,7 @@ export const CERTIFICATES: readonly QuestionEntry[] = [
     label: t`Keys`,
     why: t`All of these are secure today. P-256 is by far the fastest on small computers and works with anything that supports TLS 1.2. Use RSA for old clients or if a policy requires it. This applies to every certificate and every CA the wizard creates; an existing CA keeps its key.`,
     hint: () => t`ECDSA P-256: fast on a Pi and supported everywhere`,
-    when: (answers) => hasOwnCertificates(answers) && !hasVaultRole(answers),
+    when: (answers) => isCustomized(answers) && !hasVaultRole(answers),
     default: () => 'ecdsa-p256',
     choices: () => [
       { value: 'ecdsa-p256', label: 'ECDSA P-256', detail: t`Fast and small; the usual choice.` },
@@ -129,7 +134,7 @@ export const CERTIFICATES: readonly QuestionEntry[] = [
     why: t`A member becomes unreachable when its certificate expires. A long lifetime means fewer renewals; a short one limits the damage if a key is stolen. Renewal needs no downtime: etcd reloads its certificates for every connection.`,
     hint: () => t`days, or a duration such as 5 years or 18 months`,
     echo: describeValidity,
-    when: hasOwnCertificates,
+    when: isCustomized,
     default: (answers) => String(getDefaultValidity(answers)),
     defaultHelp: t`7300; 1825 with Vault or an existing CA`,
     validate: (text) => {
@@ -149,7 +154,7 @@ export const CERTIFICATES: readonly QuestionEntry[] = [
     why: t`Every client needs a certificate to read or write. One for yourself is enough to start. Give each application its own, so you can replace one without affecting the rest. If you enable etcd authentication, this name is the user name.`,
     hint: (answers) =>
       t`names separated by spaces; root is for you${listDefaultClients(answers).length > 1 ? t`, the rest are for applications that will use etcd` : ''}`,
-    when: hasOwnCertificates,
+    when: isCustomized,
     default: (answers) => listDefaultClients(answers).join(' '),
     validate: (text) => {
       if (splitWords(text).length === 0)
@@ -159,7 +164,7 @@ export const CERTIFICATES: readonly QuestionEntry[] = [
         text,
         (word) => CLIENT_NAME.test(word),
         t`a client name: letters, digits, ".", "_", "-", ":", "@"`,
-        256,
+        MAX_CLIENTS,
       );
     },
     toProfile: ({ clients }) => (clients === undefined ? {} : writeClients(clients)),
@@ -172,7 +177,7 @@ export const CERTIFICATES: readonly QuestionEntry[] = [
     label: t`Other names`,
     why: t`A client rejects a server whose certificate does not cover the name it connected to. Add any load balancer name, virtual IP or name that resolves to all members. Each host’s own address and names are always included.`,
     hint: () => t`usually none; separate with spaces, *.home is allowed`,
-    when: hasOwnCertificates,
+    when: isCustomized,
     validate: validateNames,
     parse: (text) => ({ extraSans: splitNames(text) }),
     // There is no `toProfile`, because the next question writes these names together with its own.
@@ -189,7 +194,7 @@ export const CERTIFICATES: readonly QuestionEntry[] = [
     parse: (text) => ({ sanTable: splitNames(text) }),
     toProfile: (answers) => ({ certificates: { extraSans: listExtraSans(answers) } }),
     fromProfile: ({ certificates: { extraSans = [] } = {} }, answers) =>
-      hasOwnCertificates(answers) || extraSans.length === 0 ? {} : { sanTable: [...extraSans] },
+      isCustomized(answers) || extraSans.length === 0 ? {} : { sanTable: [...extraSans] },
   },
 ];
 
@@ -202,13 +207,13 @@ const parseDays = (text: string): number => Math.round((parseDuration(text, SECO
 export function describeValidity(text: string, now: number): string | undefined {
   const days = parseDays(text);
   if (days < 1 || days > MAX_DAYS) return undefined;
-  const years = Math.round(days / 36.5) / 10;
+  const years = Math.round(days / 36.5) / 10; // days / 365, rounded to one decimal
   const span = `${formatCount(days, 'day')}${years >= 1 ? ` (${formatCount(years, 'year')})` : ''}`;
   const end = new Date(now + days * SECONDS_PER_DAY * 1000);
   const date = end.toLocaleDateString(getLocale(), { day: 'numeric', month: 'long', year: 'numeric' });
-  // Numbers are days, also in scripts; a small one may be meant as years.
-  const isDoubtful = /^\s*\d{1,2}\s*$/.test(text);
-  return t`${span}, until ${date}${isDoubtful ? t`; for years, type "${formatCount(days, 'year')}"` : ''}`;
+  // A bare number always means days, but the user may have meant a small one as years.
+  const mayMeanYears = /^\s*\d{1,2}\s*$/.test(text);
+  return t`${span}, until ${date}${mayMeanYears ? t`; for years, type "${formatCount(days, 'year')}"` : ''}`;
 }
 
 const writeClients = (names: readonly string[]): ProfilePart => ({

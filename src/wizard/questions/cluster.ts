@@ -30,7 +30,7 @@ function pickFreeClusterName(taken: readonly string[]): string {
   }
 }
 
-/** The guided sequence does not ask for the name, so it stays unanswered until the end. */
+/** The answered name, or else a free default. The guided (short) wizard does not ask for the name. */
 export const getClusterName = ({ name }: Answers, context?: WizardContext): string =>
   name ?? pickFreeClusterName(context?.takenNames ?? []);
 
@@ -47,7 +47,7 @@ function describeMissingKubelet(answers: Answers): string | undefined {
  * Rejects static pods on hosts without a kubelet. The plan would refuse them too, but only after all other questions.
  */
 function requireKubelet(answers: Answers, { fixed, isPiped }: WizardContext): string | undefined {
-  // A saved cluster cannot choose again, and a script would give its next answer to this question.
+  // A saved cluster's topology is fixed. And after a rejection, a script's next piped answer would go to this question.
   if (fixed?.includes('topology') || isPiped) return undefined;
   const names = listWithoutKubelet(answers);
   if (names.length === 0) return undefined;
@@ -65,14 +65,16 @@ export const CLUSTER: readonly QuestionEntry[] = [
     default: (_answers, { takenNames }) => pickFreeClusterName(takenNames),
     validate: (text, _answers, context) => {
       if (!PROFILE_NAME.test(text)) {
-        const similar = /[a-z0-9][a-z0-9-]{0,61}/
+        const suggestedName = /[a-z0-9][a-z0-9-]{0,61}/
           .exec(
             removeAccents(text)
               .toLowerCase()
               .replace(/[^a-z0-9]+/g, '-'),
           )?.[0]
           .replace(/-$/, '');
-        return similar === undefined ? NAME_RULE : t`Use lowercase letters, digits and "-", such as ${similar}.`;
+        return suggestedName === undefined
+          ? NAME_RULE
+          : t`Use lowercase letters, digits and "-", such as ${suggestedName}.`;
       }
       return context.takenNames.includes(text)
         ? t`A saved cluster named ${text} already exists; choose another name.`
@@ -146,17 +148,20 @@ export const CLUSTER: readonly QuestionEntry[] = [
         : t`just etcdctl is fine: you can add more later`,
     default: (answers) => listDefaultConsumers(answers).join(' '),
     choices: listConsumerChoices,
-    // The stacked topology implies kubeadm. It must not stay selected after a change to external.
+    // The stacked topology forces kubeadm into the text. It is stored only if the user had selected it before, so that
+    // it does not stay selected after a change to external.
     parse: (text, { topology, consumers = [] }) => {
       const words = splitWords(text);
-      const isOwn = (each: Consumer) => topology !== 'stacked' || each !== 'kubeadm' || consumers.includes(each);
-      return { consumers: CONSUMERS.filter((each) => words.includes(each) && isOwn(each)) };
+      const isUsersChoice = (each: Consumer) =>
+        topology !== 'stacked' || each !== 'kubeadm' || consumers.includes(each);
+      return { consumers: CONSUMERS.filter((each) => words.includes(each) && isUsersChoice(each)) };
     },
     format: (answers) => (answers.consumers === undefined ? '' : listConsumers(answers).join(' ')),
     toProfile: (answers) => {
       const consumers = listConsumers(answers);
-      if (answers.consumers === undefined && consumers.length === 1) return {};
-      // Prometheus then needs no certificate, which would also open the data.
+      const isDefault = answers.consumers === undefined && consumers.length === 1;
+      if (isDefault) return {};
+      // With an open metrics URL, Prometheus needs no client certificate, which would also give it access to the data.
       return { ...(consumers.includes('prometheus') && { etcd: { metricsUrl: OPEN_METRICS_URL } }), consumers };
     },
     fromProfile: ({ consumers }) => (consumers === undefined ? {} : { consumers: listConsumerKinds({ consumers }) }),

@@ -9,7 +9,10 @@ import type { Answers, Question, QuestionEntry, QuestionKind, StepId } from '../
 
 export const MULTI_VALUE_KINDS: readonly QuestionKind[] = ['list', 'many', 'sans', 'hosts', 'names'];
 
-/** Stores the answer under the question's id, in the type of its kind. */
+/**
+ * Fills in the fields that a question omits. By default, the answer is stored under the question's id: as a number, a
+ * list or a string, according to the question's kind.
+ */
 export function completeQuestion(entry: QuestionEntry, step: StepId): Question {
   const { id, kind } = entry;
   const toValue = (text: string): unknown => {
@@ -31,7 +34,10 @@ export function completeQuestion(entry: QuestionEntry, step: StepId): Question {
   };
 }
 
-/** Names of choices in any case, and "yes" or "no" where a choice begins with it, as its value. */
+/**
+ * Converts typed text to the value of a choice. It accepts the value or the label in any case, a label of an earlier
+ * release, and "yes" or "no" for the choice whose label begins with that word. Other text is returned unchanged.
+ */
 export function normalizeAnswer(
   { choices, kind }: Pick<Question, 'choices' | 'kind'>,
   typed: string,
@@ -62,11 +68,11 @@ function findUnofferedChoice({ kind, choices }: QuestionEntry, text: string, ans
 
 export const validateList = (
   text: string,
-  isFine: (word: string) => boolean,
+  isValid: (word: string) => boolean,
   expected: string,
-  most: number,
+  maxCount: number,
 ): string | undefined => {
-  const invalid = splitWords(text).find((word) => !isFine(word));
+  const invalid = splitWords(text).find((word) => !isValid(word));
   if (invalid !== undefined) return t`"${abbreviate(invalid)}" is not ${expected}.`;
-  return splitWords(text).length > most ? t`At most ${most}.` : undefined;
+  return splitWords(text).length > maxCount ? t`At most ${maxCount}.` : undefined;
 };

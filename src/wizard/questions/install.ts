@@ -66,7 +66,7 @@ export const INSTALL: readonly QuestionEntry[] = [
       },
       { value: 'present', label: t`already installed`, detail: t`Install nothing; stop if a host has no etcd.` },
     ],
-    // "archive" is written only once the archives are named, because the CA check may build a profile before that.
+    // "archive" is written only once the archives are named, because the earlier CA check may build a profile too.
     toProfile: (answers) => {
       const { install = 'auto', archives } = answers;
       const release = findBetterRelease(answers);
@@ -94,6 +94,7 @@ export const INSTALL: readonly QuestionEntry[] = [
     toProfile: ({ archives = [] }) => ({
       etcd: {
         version: findArchiveVersion(archives),
+        // The official archives of a release follow from its version, so the profile need not list them.
         archives: isWholeRelease(archives)
           ? undefined
           : archives.map(({ arch, source }) => ({ arch, ...(isUrl(source) ? { url: source } : { path: source }) })),

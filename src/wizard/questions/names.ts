@@ -19,12 +19,13 @@ const guessAddressing = (hosts: readonly HostAnswer[]): 'ip' | 'dns' =>
 
 /** Which hosts lack a DNS name, and whether members will use names or addresses. */
 export function describeAddressing({ hosts = [], addressing = guessAddressing(hosts) }: Answers): string {
-  const without = hosts.filter(({ dnsNames }) => dnsNames.length === 0).map(({ name }) => name);
-  if (without.length === 0)
+  const hostsWithoutName = hosts.filter(({ dnsNames }) => dnsNames.length === 0).map(({ name }) => name);
+  if (hostsWithoutName.length === 0)
     return addressing === 'dns' ? t`members use these names` : t`in certificates only; members use IP addresses`;
-  const missing = without.length > 3 ? formatCount(without.length, 'host') : without.join(', ');
+  const missing =
+    hostsWithoutName.length > 3 ? formatCount(hostsWithoutName.length, 'host') : hostsWithoutName.join(', ');
   if (addressing === 'dns') return t`missing for ${missing}; members use DNS names`;
-  return without.length === hosts.length
+  return hostsWithoutName.length === hosts.length
     ? t`none; members use IP addresses`
     : t`none for ${missing}; members use IP addresses`;
 }
@@ -37,7 +38,8 @@ export function describeLocalNames({ hosts = [], addressing = guessAddressing(ho
     : undefined;
 }
 
-const getAnnouncedName = ({ dnsNames }: Pick<HostAnswer, 'dnsNames'>): string | undefined => dnsNames[0]?.toLowerCase();
+const getAdvertisedName = ({ dnsNames }: Pick<HostAnswer, 'dnsNames'>): string | undefined =>
+  dnsNames[0]?.toLowerCase();
 
 export const NAMES: readonly QuestionEntry[] = [
   {
@@ -50,7 +52,7 @@ export const NAMES: readonly QuestionEntry[] = [
       guessAddressing(hosts) === 'dns'
         ? t`by DNS name: every host has one`
         : t`by IP address: etcd starts with no dependencies`,
-    // Piped answers expect the names question for .local hosts, too.
+    // A script that pipes its answers expects "dns" and its follow-up question if all hosts have names, even .local.
     default: ({ hosts = [] }, { isPiped }) => (isPiped && hasDnsNames(hosts) ? 'dns' : guessAddressing(hosts)),
     choices: () => [
       {
@@ -67,7 +69,7 @@ export const NAMES: readonly QuestionEntry[] = [
       },
     ],
     toProfile: ({ addressing = 'ip' }) => ({ addressing }),
-    // A profile without this field uses .local names, too.
+    // Without this field, a profile uses DNS names whenever all hosts have one, even .local names.
     fromProfile: ({ addressing }, { hosts }) => ({ addressing: addressing ?? (hasDnsNames(hosts) ? 'dns' : 'ip') }),
   },
   {
@@ -79,11 +81,13 @@ export const NAMES: readonly QuestionEntry[] = [
     hint: () => t`one or more per host, separated by spaces; the first is advertised`,
     when: ({ addressing }) => addressing === 'dns',
     validate: (_text, { hosts = [] }) => {
-      const without = hosts.filter((each) => each.dnsNames.length === 0).map((each) => each.name);
-      if (without.length > 0) return t`A DNS name is missing for ${without.join(', ')}.`;
-      // The announced URL identifies a member, so the first name must be unique. Further names may be shared.
+      const hostsWithoutName = hosts.filter((each) => each.dnsNames.length === 0).map((each) => each.name);
+      if (hostsWithoutName.length > 0) return t`A DNS name is missing for ${hostsWithoutName.join(', ')}.`;
+      // The advertised URL identifies a member, so the first name must be unique. Further names may be shared.
       for (const [index, { name, dnsNames }] of hosts.entries()) {
-        const twin = hosts.slice(index + 1).find((other) => getAnnouncedName(other) === getAnnouncedName({ dnsNames }));
+        const twin = hosts
+          .slice(index + 1)
+          .find((other) => getAdvertisedName(other) === getAdvertisedName({ dnsNames }));
         if (twin !== undefined)
           return t`Each member advertises its first name, so it must be unique: ${name} and ${twin.name} both use ${dnsNames[0]}.`;
       }

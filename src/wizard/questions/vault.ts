@@ -30,10 +30,15 @@ declare module '../types.ts' {
     vaultRoleId?: string;
     vaultUser?: string;
     vaultMount?: string;
+    /** host: one role for each host. one: the same role for all. own: the three roles below. */
     vaultRoles?: 'host' | 'one' | 'own';
     vaultServerRole?: string;
     vaultPeerRole?: string;
     vaultClientRole?: string;
+    /**
+     * Whether the mount signs only for etcd (dedicated). If not, etcd accepts only certain names (named), or all
+     * (shared).
+     */
     vaultUse?: 'dedicated' | 'named' | 'shared';
   }
 }
@@ -43,20 +48,21 @@ const ROLE_PER_HOST = 'etcd-{host}';
 
 const isVault = ({ caSource }: Answers): boolean => caSource === 'vault';
 /** Tokens need neither an auth path nor a user. */
-const hasLogin = ({ vaultAuth = 'token' }: Answers): boolean => vaultAuth !== 'token';
-/** Accepts the form of `vault auth list` and of Vault's API paths. */
+const needsLogin = ({ vaultAuth = 'token' }: Answers): boolean => vaultAuth !== 'token';
+/** Accepts both `approle/`, as `vault auth list` prints it, and `auth/approle`, as in Vault's API paths. */
 const normalizeAuthPath = (text: string): string =>
   text
     .trim()
     .replace(/^auth\//, '')
     .replace(/\/$/, '');
-const isPrepared = ({ vaultReady }: Answers): boolean => vaultReady === 'prepare';
+/** The wizard will create the mount, the roles and the logins in Vault. */
+const needsSetup = ({ vaultReady }: Answers): boolean => vaultReady === 'prepare';
 /**
  * A mount and logins that the wizard creates are named after the cluster, so they cannot clash with others in that
  * Vault.
  */
 const getDefaultLogin = (answers: Answers, context?: WizardContext): string =>
-  isPrepared(answers) ? `${getClusterName(answers, context)}-{host}` : 'etcd-{host}';
+  needsSetup(answers) ? `${getClusterName(answers, context)}-{host}` : 'etcd-{host}';
 
 /** Shows what `{host}` becomes, such as "etcd-pi1, etcd-pi2, …". */
 function formatExample(pattern: string, { hosts = [] }: Answers): string {
@@ -88,7 +94,7 @@ export const VAULT: readonly QuestionEntry[] = [
     hint: () => t`e.g. https://vault.home:8200; a name alone gets port 8200`,
     when: isVault,
     default: (_answers, { vaultAddress = '' }) =>
-      // Vault's own tools need the scheme, too.
+      // The context has VAULT_ADDR. It is used only if it has a scheme, which Vault's own tools also require.
       vaultAddress.includes('://') && validateVaultAddress(vaultAddress) === undefined ? vaultAddress : '',
     validate: validateVaultAddress,
     echo: (text, _now, { vaultAddress }) => {
@@ -154,7 +160,7 @@ export const VAULT: readonly QuestionEntry[] = [
       { value: 'ready', label: t`ready`, detail: t`The mount, roles and logins exist.` },
       { value: 'prepare', label: t`needs setup`, detail: t`The wizard sets it up before the first run.` },
     ],
-    toProfile: (answers) => (isPrepared(answers) ? { ca: { dedicated: true } } : {}),
+    toProfile: (answers) => (needsSetup(answers) ? { ca: { dedicated: true } } : {}),
     fromProfile: () => ({ vaultReady: 'ready' }),
   },
   {
@@ -164,13 +170,13 @@ export const VAULT: readonly QuestionEntry[] = [
     label: t`Login`,
     why: t`Vault requires a login. A token is simplest: the wizard uses VAULT_TOKEN or the token that "vault login" saved in ~/.vault-token, or prompts you. With AppRole or userpass, each host can have its own login, valid only for that host’s certificates, which limits the damage if it is stolen. No secrets are saved in the profile.`,
     hint: (answers) =>
-      isPrepared(answers)
+      needsSetup(answers)
         ? t`AppRole: the wizard creates one per host and provides its secret once`
         : t`a token: uses the one saved by "vault login"`,
     when: isVault,
-    default: (answers) => (isPrepared(answers) ? 'approle' : 'token'),
+    default: (answers) => (needsSetup(answers) ? 'approle' : 'token'),
     choices: (answers) => {
-      const [token, approle, userpass] = isPrepared(answers)
+      const [token, approle, userpass] = needsSetup(answers)
         ? [
             t`You create one with the policy the wizard sets up.`,
             t`The wizard creates one per host; meant for machines.`,
@@ -196,7 +202,7 @@ export const VAULT: readonly QuestionEntry[] = [
     label: t`Auth path`,
     why: t`Vault can mount the same auth method at several paths, each with its own users. The default path is the method’s name: approle or userpass. Run "vault auth list" to see them. If each host has its own path, use {host} in place of the member name.`,
     hint: () => t`press Enter for the default path, almost always right`,
-    when: (answers) => isVault(answers) && !isPrepared(answers) && hasLogin(answers),
+    when: (answers) => isVault(answers) && !needsSetup(answers) && needsLogin(answers),
     default: ({ vaultAuth = 'approle' }) => vaultAuth,
     validate: (text) => validateVaultName(normalizeAuthPath(text), t`a path such as approle`),
     // The default path depends on the login method, so it is stored as ''.
@@ -215,7 +221,7 @@ export const VAULT: readonly QuestionEntry[] = [
     why: t`The role ID is the public half of an AppRole login; you are prompted for the secret ID when it is needed. If each host has its own AppRole with a matching role ID, use {host} in place of the member name. You can paste a random role ID (letters, digits and dashes) as is; it is then used for all hosts.`,
     hint: (answers) => t`{host} stands for the member name: ${formatExample(getDefaultLogin(answers), answers)}`,
     when: (answers) => isVault(answers) && answers.vaultAuth === 'approle',
-    isGenerated: isPrepared,
+    isGenerated: needsSetup,
     default: getDefaultLogin,
     validate: (text) => validateVaultId(text.trim(), t`a role ID`),
     profileField: 'ca.vault.roleId',
@@ -228,7 +234,7 @@ export const VAULT: readonly QuestionEntry[] = [
     why: t`With one user per host, each user can get certificates only for that host, which limits the damage if a password is stolen: use {host} in place of the member name. A single user for all hosts also works. You are prompted for passwords when they are needed. Your own certificate, root, is requested as the user with "root" in place of {host}.`,
     hint: (answers) => t`{host} stands for the member name: ${formatExample(getDefaultLogin(answers), answers)}`,
     when: (answers) => isVault(answers) && answers.vaultAuth === 'userpass',
-    isGenerated: isPrepared,
+    isGenerated: needsSetup,
     default: getDefaultLogin,
     validate: (text) => validateVaultId(text.trim(), t`a username`),
     profileField: 'ca.vault.username',
@@ -240,10 +246,10 @@ export const VAULT: readonly QuestionEntry[] = [
     label: t`Mount`,
     why: t`A mount is the path of a Vault secrets engine. Each PKI mount has one CA, and etcd accepts any certificate from that CA, so a dedicated mount is best. The usual name is pki, or often pki_int for an intermediate CA. Run "vault secrets list" to see the mounts.`,
     hint: (answers) =>
-      isPrepared(answers) ? t`a dedicated mount, so other certificates are rejected` : t`pki is the usual name`,
+      needsSetup(answers) ? t`a dedicated mount, so other certificates are rejected` : t`pki is the usual name`,
     when: isVault,
-    isGenerated: isPrepared,
-    default: (answers, context) => (isPrepared(answers) ? `pki-${getClusterName(answers, context)}` : 'pki'),
+    isGenerated: needsSetup,
+    default: (answers, context) => (needsSetup(answers) ? `pki-${getClusterName(answers, context)}` : 'pki'),
     validate: (text) => validateVaultName(text.trim(), t`a mount such as pki`),
     parse: (text) => ({ vaultMount: text.trim().replace(/\/$/, '') }),
     profileField: 'ca.vault.mount',
@@ -257,7 +263,7 @@ export const VAULT: readonly QuestionEntry[] = [
     hint: (answers) =>
       t`one per host: ${formatExample('etcd-{host}', answers)}, and etcd-root for your own certificate`,
     when: isVault,
-    isGenerated: isPrepared,
+    isGenerated: needsSetup,
     default: () => 'host',
     choices: () => [
       { value: 'host', label: t`one per host`, detail: t`etcd-{host}; {host} stands for the member name.` },
@@ -294,7 +300,7 @@ export const VAULT: readonly QuestionEntry[] = [
     label: t`Shared mount`,
     why: t`etcd accepts any certificate from the CA it trusts and checks nothing else. If other roles on this mount sign for web servers or colleagues, any of them could read and change everything in etcd. A dedicated mount prevents this. So does requiring a specific name in certificates, as long as only etcd’s roles allow that name.`,
     hint: () => t`if unsure, select yes: the plan explains the consequences`,
-    when: (answers) => isVault(answers) && !isPrepared(answers),
+    when: (answers) => isVault(answers) && !needsSetup(answers),
     default: () => 'shared',
     choices: () => [
       { value: 'shared', label: t`yes, or not sure`, detail: t`etcd accepts any certificate it signs.` },
