@@ -36,8 +36,8 @@ send_config() {
       return out text
     }
     {
-      ## `secret` is true between a key's BEGIN and END markers. `encoded` is true while base64 lines continue a removed
-      ## word.
+      ## `secret` is true between the BEGIN and END markers of a key. `encoded` is true while base64 lines continue
+      ## a removed word.
       rest = $0; kept = ""
       if (secret) { match(rest, /^[ \t]*/); kept = substr(rest, 1, RLENGTH) }
       while (match(rest, secret ? "END [A-Z0-9 ]*PRIVATE KEY" : "BEGIN [A-Z0-9 ]*PRIVATE KEY")) {
