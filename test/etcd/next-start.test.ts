@@ -148,6 +148,18 @@ describeStops('data', [
     { flags: { 'data-dir': '' }, running: { 'data-dir': '/pi1.etcd' } },
     'pass',
   ],
+  [
+    'another data directory beside an unread environment file',
+    { ...set('data-dir', '/new'), lines: ['EnvironmentFile=-/etc/etcd/*.env'] },
+    { lines: ['EnvironmentFile=-/etc/etcd/*.env'] },
+    'warn unknown',
+  ],
+  [
+    'another data directory than a partly known state has',
+    { expectations: { running: { settings: { 'data-dir': '/old' }, isPartial: true } } },
+    { expectations: { running: { settings: { name: 'pi1' }, isPartial: true } } },
+    'pass',
+  ],
   ['another log directory', set('wal-dir', '/wal'), change('wal-dir', '/wal', '/wal'), 'pass'],
   ['writes without fsync', set('unsafe-no-fsync', 'true'), set('unsafe-no-fsync', 'false'), 'pass'],
   ['data that is gone', { expectations: { data: { state: 'lost', path: '/data' } } }, {}, 'pass'],
@@ -188,6 +200,12 @@ describeStops('refused', [
     set('listen-peer-urls', 'https://10.0.0.1:12380,https://10.0.0.1:2380'),
     'warn identity',
   ],
+  [
+    'giving up all of several ports',
+    change('listen-peer-urls', 'https://10.0.0.1:2380,https://10.0.0.1:2390', 'https://10.0.0.1:12380'),
+    change('listen-peer-urls', 'https://10.0.0.1:2380,https://10.0.0.1:2390', 'https://10.0.0.1:2380'),
+    'warn identity',
+  ],
   ['a missing program', { program: { exists: false } }, {}, 'pass'],
   [
     'a missing environment file',
@@ -206,6 +224,12 @@ describeStops('refused', [
   ['a flag that the running etcd does not prove', set('fast', 'true'), change('fast', 'true', 'true'), 'pass'],
   ['a stray argument', withCommand('/usr/bin/etcd', 'fast'), withCommand('/bin/sh -c "/usr/bin/etcd >/log"'), 'pass'],
   ['ETCD_VERSION', { lines: ['Environment=ETCD_VERSION=3.5'] }, { lines: ['Environment=ETCD_VERSION='] }, 'pass'],
+  [
+    'a flag in use that the next release may lack',
+    { ...change('fast', 'true', 'true'), program: { version: '3.5.33' } },
+    change('fast', 'true', 'true'),
+    'pass',
+  ],
   ['a logger that etcd has dropped', set('logger', 'capnslog'), set('logger', 'zap'), 'pass'],
   ['a word instead of a number', set('heartbeat-interval', 'fast'), set('heartbeat-interval', '150'), 'pass'],
   [
@@ -237,6 +261,12 @@ const addListener = (port: string, url: string, flags = {}): Case => {
 };
 
 describeStops('access', [
+  [
+    'one open listener among several new ones',
+    set('listen-client-urls', 'https://10.0.0.1:2379,https://10.0.0.2:2379,http://10.0.0.3:2379'),
+    set('listen-client-urls', 'https://10.0.0.1:2379,https://10.0.0.2:2379,https://10.0.0.3:2379'),
+    'warn identity',
+  ],
   ['no client authentication', set('client-cert-auth', ''), change('client-cert-auth', '', 'true'), 'warn tls'],
   [
     'no peer authentication',

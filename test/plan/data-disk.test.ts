@@ -1,8 +1,10 @@
 /** Members whose data is on a disk of its own: none starts in the empty folder that is left without it. */
 import { describe, expect, it } from 'vitest';
 import { listMissingDisks, readDisks, renderDiskSettings, withoutDiskSettings } from '../../src/etcd/data-disk.ts';
+import { planStart } from '../../src/plan/host-actions.ts';
+import type { OperationPlan } from '../../src/plan/operation.ts';
 import { planCluster } from '../../src/plan/plan.ts';
-import { brief, factsOf, filesOn, healthyWorld, mountData, newWorld, type World } from './fixtures.ts';
+import { brief, factsOf, filesOn, healthyWorld, mountData, newWorld, stopMember, type World } from './fixtures.ts';
 
 const UNIT = '/etc/systemd/system/etcd.service';
 
@@ -64,5 +66,43 @@ describe('a disk is missing', () => {
     facts.mountPoints = { mounted: ['/'], inFstab: ['/mnt/ssd'] };
     const { findings, actions } = planCluster(world.input);
     expect([brief(findings.slice(0, 1)), actions]).toEqual(['stop disk-missing pi2', []]);
+  });
+});
+
+describe('a member with data below the mount point of its missing disk', () => {
+  const restartOther: OperationPlan = {
+    replace: (cluster) => ({
+      findings: [],
+      actions: cluster.hosts.slice(0, 1).flatMap((view) => planStart(cluster, view, { restart: ['a test'] })),
+    }),
+  };
+  const doNothing: OperationPlan = { replace: () => ({ findings: [], actions: [] }) };
+  const changeData = (change: object) => (world: World) =>
+    Object.assign(factsOf(world, 'pi2').dataDirs[world.input.profile.etcd.dataDir] ?? {}, change);
+  const isStopped = (world: World) => stopMember(world, 'pi2');
+  const waitsForDisk = (world: World) => {
+    const unit = factsOf(world, 'pi2').files[UNIT] ?? expect.fail();
+    unit.content += renderDiskSettings(['/var/lib/etcd']).service;
+  };
+
+  it.each<[string, (world: World) => unknown, OperationPlan, string, number]>([
+    ['gets a warning while it runs on that data', () => undefined, restartOther, 'warn data-under-mount-point pi2', 1],
+    [
+      'stops the plan if it runs on other files',
+      changeData({ notUsedBy: [900] }),
+      restartOther,
+      'stop disk-missing pi2',
+      0,
+    ],
+    ['stops the plan if there is no log', changeData({ hasWal: false }), restartOther, 'stop disk-missing pi2', 0],
+    ['stops the plan if its unit waits for the disk', waitsForDisk, restartOther, 'stop disk-missing pi2', 0],
+    ['stops the plan if it is stopped', isStopped, restartOther, 'stop disk-missing pi2', 0],
+    ['does not stop a plan that changes no host', isStopped, doNothing, 'warn disk-missing pi2', 0],
+  ])('%s', (_title, change, operation, finding, count) => {
+    const world = healthyWorld();
+    factsOf(world, 'pi2').mountPoints = { mounted: ['/'], inFstab: ['/var/lib/etcd'] };
+    change(world);
+    const { findings, actions } = planCluster(world.input, operation);
+    expect([brief(findings), actions.length]).toEqual([finding, count]);
   });
 });

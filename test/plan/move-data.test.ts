@@ -37,6 +37,12 @@ it('prints no copy over existing files', () => {
   expect(advise(world)).not.toContain('cp -a');
 });
 
+it('copies into an empty folder, and edits the variable that names the old one', () => {
+  const world = healthyWorld(ONE);
+  factsOf(world, 'pi1').dataDirs[SSD] = { path: SSD, exists: true, hasWal: false, empty: true };
+  expect(advise(world)).toMatch(/cp -a .*sed -i \/DATA_DIR\//);
+});
+
 it('prints no command with an unusual path from the host', () => {
   const world = healthyWorld(ONE);
   const file = factsOf(world, 'pi1').files['/etc/etcd/etcd.conf'];

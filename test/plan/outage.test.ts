@@ -1,11 +1,12 @@
 /** Outages follow from a plan's actions and the running processes. The hosts are fakes. */
 import { describe, expect, it } from 'vitest';
+import { warn } from '../../src/plan/finding.ts';
 import { buildFilesAction, planStart } from '../../src/plan/host-actions.ts';
 import { splitPlan } from '../../src/plan/losses.ts';
 import type { OperationPlan } from '../../src/plan/operation.ts';
 import { planCluster } from '../../src/plan/plan.ts';
 import { toRound } from '../../src/plan/rounds.ts';
-import { healthyWorld, stopMember, type World } from './fixtures.ts';
+import { healthyWorld, newWorld, stopMember, type World } from './fixtures.ts';
 
 /** An operation that declares nothing. */
 const restart = (...names: string[]): OperationPlan => ({
@@ -68,6 +69,34 @@ describe('a plan', () => {
       },
     };
     expect(listLosses(createSilentWorld(), operation)).toEqual(losses);
+  });
+
+  it('does not count a learner toward the quorum', () => {
+    const world = healthyWorld();
+    Object.assign(world.input.observed?.members[2] ?? {}, { isLearner: true });
+    expect(listLosses(world, restart('pi1'))).toEqual(['restart-outage pi1']);
+    expect(listLosses(world, restart('pi3'))).toEqual([]);
+  });
+
+  it('takes the voters of a silent cluster from the hosts, if the profile has more', () => {
+    const world = healthyWorld({ hosts: [{ name: 'pi1', address: '10.0.11.1' }] });
+    world.input.observed = undefined;
+    world.input.profile = healthyWorld().input.profile;
+    world.input.facts.push(...newWorld().input.facts.slice(1));
+    expect(listLosses(world, restart('pi1'))).toEqual(['restart-outage pi1']);
+  });
+
+  it.each([
+    ['another loss', { id: 'newer-data', isLoss: true }],
+    ['a warning that is no loss', { id: 'drill-outage' }],
+  ] as const)('shows its outage beside %s', (_name, { id, ...more }) => {
+    const operation: OperationPlan = {
+      replace: (cluster) => ({
+        findings: [warn(id, [], { what: 'A test.', why: '', ...more })],
+        actions: cluster.hosts.flatMap((view) => planStart(cluster, view, { restart: ['a test'] })),
+      }),
+    };
+    expect(listLosses(createSilentWorld(), operation)).toContain('restart-outage pi1,pi2,pi3');
   });
 
   it('tells a cluster that does not answer from one that is stopped', () => {
