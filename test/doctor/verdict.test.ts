@@ -8,6 +8,7 @@ import { getExitCode, toDiagnosisJson } from '../../src/commands/doctor/report.t
 import { CATALOGUE } from '../../src/doctor/catalogue.ts';
 import { buildReportSections } from '../../src/doctor/report/render.ts';
 import type { Finding } from '../../src/doctor/types.ts';
+import { decideVerdict } from '../../src/doctor/verdict.ts';
 import { type Break, broken } from './clusters/break.ts';
 import { all, crashed, fails, has, hasPart, logs, sets } from './clusters/changes.ts';
 import { NOW } from './clusters/healthy.ts';
@@ -46,6 +47,16 @@ describe('a cluster without a finding', () => {
       expect(headline).toMatchObject({ mark, text: expect.stringContaining(words) });
     }
   });
+});
+
+it.each([
+  ['request', 'passed', 'works'],
+  ['request', 'skipped', 'unchecked'],
+  ['handshake', 'passed', 'unchecked'],
+])('a client without a finding, whose %s check is %s, has the verdict "%s"', async (id, state, result) => {
+  const inspection = await inspect();
+  Object.assign(inspection.diagnosis, { client: { verdict: 'works', checks: [{ id, state }] } });
+  expect(decideVerdict(inspection).result).toBe(result);
 });
 
 it('calls a fault fixed only if its member serves', async () => {

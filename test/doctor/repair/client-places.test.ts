@@ -27,6 +27,30 @@ describe('the repair of a client', () => {
       Object.values(NEW_FILES),
     ],
     [
+      'leaves root’s certificate alone if the account has a home folder',
+      ({ test }) => {
+        test.place.home = '/home/app';
+        assign(test.files.certificate, { owner: 'root' });
+      },
+      Object.values(NEW_FILES),
+    ],
+    [
+      'leaves another account’s certificate in the home folder alone',
+      ({ test }) => {
+        test.place.home = '/etc/app';
+        assign(test.files.certificate, { owner: 'bob' });
+      },
+      Object.values(NEW_FILES),
+    ],
+    [
+      'leaves a certificate alone that another etcd on the host uses',
+      ({ failing, pi2 }) => {
+        assign(failing.host, { name: 'pi2' });
+        assign(pi2.resources, { users: [{ path: CERTIFICATE, kind: 'etcd', name: 'production' }] });
+      },
+      Object.values(NEW_FILES),
+    ],
+    [
       'does not renew a key that every account can read',
       ({ test }) => assign(test.files.key, { mode: 0o644 }),
       Object.values(NEW_FILES),

@@ -117,6 +117,7 @@ describe('the command that recreates a container', () => {
     ['its folder was edited', { service: { volumes: ['/srv/new:/data'] } }, '/srv/new'],
     ['its volume was renamed', { mount: named, service: { volumes: ['other:/data'] } }, 'kv_other'],
     ['its volume was removed', { service: { volumes: [] } }, 'container:/data'],
+    ['its data directory has a variable', withFlag('--data-dir=/data/$NAME'), 'not checked'],
     ['its data directory was edited', withFlag('--data-dir=/data/new'), '/var/lib/etcd/new'],
     ['it would drop the other members', withFlag('--force-new-cluster'), 'force-new-cluster'],
     ['it would admit every client', withFlag('--client-cert-auth=false'), 'client-cert-auth'],
@@ -126,6 +127,35 @@ describe('the command that recreates a container', () => {
     const fix = await findFor(project);
     expect([fix?.edits?.length, fix?.restart, fix?.commands]).toEqual([1, undefined, []]);
     expect(fix?.words[0]).toContain(doubt);
+  });
+
+  it.each<[string, Break, object, boolean]>([
+    ['there is no data outside a volume', hasPart('dataDir', { path: '/default.etcd', hasWal: false }), {}, true],
+    [
+      'the container has a log of its own',
+      hasPart('dataDir', { path: '/default.etcd', hasWal: false }),
+      { hasOwnLog: true },
+      false,
+    ],
+    [
+      'the write-ahead log is outside a volume',
+      all(hasPart('dataDir', { hasWal: true }), ({ pi2 }) => {
+        const { present, next } = pi2.container?.compose?.recreation ?? expect.fail();
+        for (const { settings } of [present, next]) assign(settings, { 'wal-dir': 'container:/wal' });
+      }),
+      {},
+      false,
+    ],
+    ['a mount that may hold the data would go', hasPart('dataDir', { hasWal: false }), { movedMount: '/srv' }, false],
+    ['a mount without the data would go', hasPart('dataDir', { hasWal: true }), { movedMount: '/srv' }, true],
+  ])('depends on where the data is: %s', async (_, data, recreation, isPrinted) => {
+    const unset = all(lacksPeerFiles, inCompose('environment:', '  - ETCD_PEER_AUTO_TLS'));
+    const fix = await findFix(unset, data, ({ evidence, pi2 }) => {
+      // A listed member without data gets other advice.
+      for (const member of evidence.members) delete member.memberList;
+      assign(pi2.container?.compose?.recreation, recreation);
+    });
+    expect([fix?.edits?.length, fix?.restart !== undefined]).toEqual([1, isPrinted]);
   });
 
   it('is checked without keeping the project’s secrets', async () => {

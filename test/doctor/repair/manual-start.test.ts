@@ -59,6 +59,16 @@ describe('the start command of a member that was started by hand', () => {
   it.each<[string, Break, string]>([
     ['the account that wrote its data', isPasted({}), '-u kv '],
     ['the pasted folder', all(isRelative, isPasted({ directory: '/srv/kv' })), 'cd /srv/kv '],
+    [
+      'an assumed folder that has its data',
+      all(isRelative, isPasted({ directory: '/srv/kv', isDirectoryAssumed: true })),
+      'cd /srv/kv ',
+    ],
+    [
+      'the pasted account if there is no data yet',
+      all(isRelative, isUnlisted, isPasted({ directory: '/srv/kv', user: 'kv' }, { hasWal: false })),
+      '-u kv ',
+    ],
   ])('has %s', async (_, change, part) => {
     expect((await findStart(change))?.command).toContain(part);
   });
@@ -76,6 +86,7 @@ describe('the start command of a member that was started by hand', () => {
     ['another version wrote its data', isPasted({ version: '3.6.1' }), '3.6.1'],
     ['its program’s version is unknown', isPasted({ program: './etcd', version: undefined }), './etcd'],
     ['its program was replaced while it runs', all(startsByHand, isUpgraded), '3.9.0'],
+    ['it runs in an unknown version', all(startsByHand, hasPart('process', { version: undefined })), 'version'],
     ['it would drop the other members', all(startsByHand, has('force-new-cluster', 'true')), 'force-new-cluster'],
   ])('gives way to the corrected flag and the doubt if %s', async (_, change, doubt) => {
     const start = await findStart(change);

@@ -1,10 +1,10 @@
 /** Members whose configured files are in another folder, or nowhere. */
 import { describe, expect, it } from 'vitest';
 import { canRepair } from '../../../src/doctor/repair/plan/index.ts';
-import { MissingFilesError } from '../../../src/doctor/repair/plan/misplaced.ts';
+import { listLostFiles, MissingFilesError } from '../../../src/doctor/repair/plan/misplaced.ts';
 import type { Break } from '../clusters/break.ts';
 import { fileOf } from '../clusters/healthy.ts';
-import { expires, inspect, losesFiles, OTHER_CA, plan } from './plans.ts';
+import { expires, hasFile, inspect, losesFiles, OTHER_CA, plan, toKeyPem } from './plans.ts';
 
 const FOLDER = '/etc/ssl';
 
@@ -33,6 +33,25 @@ describe('a repair of missing files', () => {
           if (file.certificates[0]?.isCa) Object.assign(file, fileOf(file.path, OTHER_CA.pem));
     };
     await expect(plan(losesFiles(FOLDER), hasOtherCa)).rejects.toThrow(MissingFilesError);
+  });
+
+  it('does not take another key of the same file name', async () => {
+    const hasOtherKeys: Break = ({ pi2 }) => {
+      for (const file of pi2.resources?.namesakes ?? [])
+        if (file.key) Object.assign(file, fileOf(file.path, toKeyPem(OTHER_CA)));
+    };
+    const { evidence } = await inspect(losesFiles(FOLDER), hasOtherKeys);
+    expect(evidence.members.map((member) => listLostFiles(member).length > 0)).toEqual([false, true, false]);
+  });
+
+  it.each([
+    ['a file that is there', {}, false],
+    ['a file that is gone', { exists: false }, true],
+    ['a broken link', { exists: false, target: '/acme/cert.pem' }, false],
+    ['a file that is not mounted from the host', { exists: false, inside: { path: '/ca.pem', mounted: false } }, false],
+  ])('knows whether %s is lost', async (_title, state, isLost) => {
+    const { evidence } = await inspect(hasFile('peer-ca', state));
+    expect(evidence.members.flatMap(listLostFiles)).toHaveLength(isLost ? 1 : 0);
   });
 
   it('names every file that was not found, and is offered so that it can ask', async () => {
