@@ -1,8 +1,8 @@
 /** The roles and logins that a plan gets, and the tests of the hosts' logins, with a fake Vault. */
 
-import { readFileSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { createCaSource } from '../../../src/ca/source.ts';
 import type { SourceOptions } from '../../../src/ca/types.ts';
 import { chooseClient } from '../../../src/commands/doctor/choose-client.ts';
@@ -43,8 +43,11 @@ async function open(more: Partial<SourceOptions> = {}) {
   });
   onTestFinished(source.close);
   const due = listLeafSpecs(profile).filter(({ host }) => host === 'pi1');
+  const planAccess = (renewing: string[] = []) => source.access?.plan(due, renewing);
   return {
-    plan: async (renewing: string[] = []) => (await source.access?.plan(due, renewing))?.actions.map(({ id }) => id),
+    planAccess,
+    testLogin: (login: object) => source.access?.testHostLogin('pi1', JSON.stringify(login)),
+    plan: async (renewing?: string[]) => (await planAccess(renewing))?.actions.map(({ id }) => id),
     test: (secret?: string) => source.access?.testHostLogin('pi1', JSON.stringify({ secret_id: secret })),
   };
 }
@@ -75,6 +78,82 @@ it('resets a password only for a host that needs it, and only if a person reads 
   expect(await attended.plan(['pi1'])).toEqual(['ca-access:user:userpass/lab-pi1']);
   expect(await attended.plan()).toEqual([]);
   expect(await (await open()).plan(['pi1'])).toEqual([]);
+});
+
+it('plans nothing in a Vault that lacks the auth method', async () => {
+  await prepare();
+  vault.objects.delete('sys/auth/approle');
+  expect(await (await open()).plan()).toEqual([]);
+});
+
+const ROLE = 'auth/approle/role/lab-pi1';
+const POLICY = 'sys/policies/acl/etcd-lab-pi1';
+const findKey = (end: string) => [...vault.objects.keys()].find((path) => path.endsWith(end)) ?? '';
+const change = (path: string, fields: object) => vault.objects.set(path, { ...vault.objects.get(path), ...fields });
+
+it.each<[string, () => unknown, string[]]>([
+  ['has no role to sign with', () => vault.objects.delete(findKey('/roles/pi1')), ['role', 'approle']],
+  ['has its owner’s role ID', () => change(`${ROLE}/role-id`, { role_id: 'mine' }), []],
+  ['has no policy', () => vault.objects.delete(POLICY), ['policy', 'approle']],
+  ['has its owner’s policy text', () => change(POLICY, { policy: '# mine' }), ['approle']],
+  ['was given other policies by its owner', () => change(ROLE, { token_policies: ['mine'] }), []],
+])('adds only what is the wizard’s to a login that %s', async (_title, edit, kinds) => {
+  await prepare();
+  edit();
+  expect((await (await open()).plan())?.map((id) => id.split(':')[1])).toEqual(kinds);
+});
+
+it('shows a new password as a loss, and names the admin token where it signs', async () => {
+  await prepare('userpass');
+  const { planAccess } = await open({ interaction: { ...CAUTIOUS, readsPlans: true } });
+  const listFindings = async (renewing: string[]) =>
+    (await planAccess(renewing))?.findings.map(({ id, isLoss }) => (isLoss ? `loss ${id}` : id));
+  expect(await listFindings(['pi1'])).toEqual(['loss vault-password-reset', 'vault-logins-saved']);
+  expect(await listFindings([])).toEqual(['vault-admin-signs']);
+  expect(await (await open()).planAccess(['pi1'])).toMatchObject({ findings: [], withoutLogin: ['pi1'] });
+});
+
+describe('the prompt for an admin token', () => {
+  /** Types these answers, and then nothing. @param token is in the environment */
+  async function openTyping(answers: string[], token?: string) {
+    const secret = vi.fn(async () => answers.shift());
+    return { secret, ...(await open({ vault: { token, byVariable: {} }, interaction: { ...CAUTIOUS, secret } })) };
+  }
+
+  it.each([
+    ['comes once in a run if it gets no answer', [], undefined, 0, 1],
+    ['is repeated after a typing error', ['not a token', 'admin-token'], undefined, 1, 2],
+    ['follows an unusable token in the environment', ['admin-token'], 'not a token', 1, 1],
+  ])('%s', async (_title, answers, token, actions, prompts) => {
+    await prepare();
+    const { plan, secret } = await openTyping([...answers], token);
+    await plan();
+    expect(await plan()).toHaveLength(actions);
+    expect(secret).toHaveBeenCalledTimes(prompts);
+  });
+
+  it('does not come for a Vault that the wizard has not set up', async () => {
+    await prepare();
+    for (const name of ['pi1', 'root']) change(`sys/policies/acl/etcd-lab-${name}`, { policy: '# mine' });
+    rmSync(cluster.state.folder, { recursive: true });
+    const { plan, secret } = await openTyping(['admin-token'], 'admin-token');
+    expect([await plan(), secret.mock.calls]).toEqual([[], []]);
+  });
+
+  it('gives up after three unusable tokens', async () => {
+    await prepare();
+    const { plan } = await openTyping(['a b', 'a b', 'a b', 'admin-token']);
+    await expect(plan()).rejects.toMatchObject({ kind: 'token-invalid' });
+  });
+});
+
+it('tries a host’s password, but never an empty one', async () => {
+  await prepare('userpass');
+  const { testLogin } = await open();
+  for (const password of [undefined, '', 1]) expect(await testLogin({ password })).toBe('refused');
+  expect(countLogins()).toBe(0);
+  await testLogin({ password: 'of-pi1' });
+  expect(countLogins()).toBe(1);
 });
 
 it('tries a rejected login once an hour', async () => {
