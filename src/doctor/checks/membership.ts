@@ -46,6 +46,7 @@ export const checkMembers = memoize((evidence: Evidence): Verdict[] =>
   ),
 );
 
+/** The id of a cause in the doctor's catalog, and the text that reports it. Undefined if the check found nothing. */
 type Problem = readonly [id: CauseId, text: string] | undefined;
 
 /**
@@ -61,6 +62,7 @@ export const isJoining = (member: MemberEvidence): boolean =>
 
 export const formatNames = (members: readonly MemberEvidence[]): string => members.map(({ name }) => name).join(', ');
 
+/** The cluster ID from a test connection to the member (`dials`), or else from its status (`sample`). */
 export const findClusterId = ({ dials }: Evidence, { name, sample }: MemberEvidence): string | undefined =>
   dials.find(({ to, etcd }) => to === name && etcd?.clusterId !== undefined)?.etcd?.clusterId ??
   (sample?.clusterId === undefined ? undefined : formatMemberId(sample.clusterId));
@@ -76,18 +78,18 @@ function checkInitialCluster(member: MemberEvidence, advertised: readonly string
     .some((pair) => /^\s/.test(pair) && pair.trim().startsWith(`${ownName}=`));
   const listed = pairs.flatMap(({ name, url }) => (name === ownName ? url : []));
   if (listed.length === 0 || hasLeadingSpace) {
-    const has = hasLeadingSpace
+    const listedNames = hasLeadingSpace
       ? t`", ${ownName}": the space counts as part of the name`
       : pairs.map(({ name }) => name).join(', ');
-    return t`${member.name} has --name=${ownName}; --initial-cluster has ${has}.`;
+    return t`${member.name} has --name=${ownName}; --initial-cluster has ${listedNames}.`;
   }
   const duplicateUrl = pairs.find(({ url }, index) => pairs.findIndex((each) => each.url === url) < index)?.url;
   if (duplicateUrl !== undefined) return t`${member.name}’s --initial-cluster lists ${duplicateUrl} twice.`;
-  // etcd resolves names before it compares them; the results are not known here.
-  const hasNames = [...listed, ...advertised].some((url) => !isIpAddress(parseUrl(url)?.host ?? ''));
+  // etcd resolves DNS names before it compares URLs. The results are not known here, so only scheme and port count then.
+  const hasDnsNames = [...listed, ...advertised].some((url) => !isIpAddress(parseUrl(url)?.host ?? ''));
   const comparable = (urls: readonly string[]): string =>
     urls
-      .map((url) => (hasNames ? `${parseUrl(url)?.scheme}:${parseUrl(url)?.port}` : url))
+      .map((url) => (hasDnsNames ? `${parseUrl(url)?.scheme}:${parseUrl(url)?.port}` : url))
       .toSorted()
       .join(',');
   if (advertised.length === 0 || comparable(listed) === comparable(advertised)) return undefined;
@@ -135,17 +137,18 @@ function checkRemoval(member: MemberEvidence, evidence: Evidence): Problem {
   const others = evidence.members.filter(
     (each) => each !== member && each.memberList !== undefined && findClusterId(evidence, each) !== undefined,
   );
-  const own = findClusterId(evidence, member);
+  const clusterId = findClusterId(evidence, member);
   if (isInitialised(member) !== true || others.length === 0) return undefined;
   // A member with another cluster ID was not removed: it was never in this cluster.
-  if (own !== undefined && others.every((each) => findClusterId(evidence, each) !== own)) return undefined;
+  if (clusterId !== undefined && others.every((each) => findClusterId(evidence, each) !== clusterId)) return undefined;
   const entries = others.flatMap(({ memberList = [] }) => memberList);
   const initialUrls = parseInitialCluster(member).map(({ url }) => normalizeUrl(url));
-  // The same holds if none of its initial members is in the others' lists.
+  // A member was never in this cluster either if the others list no peer URL of its --initial-cluster.
   const sharesNoMember = !entries.some(({ peerUrls }) =>
     peerUrls.some((url) => initialUrls.includes(normalizeUrl(url))),
   );
-  if ((initialUrls.length > 0 && sharesNoMember) || findListed(entries, member) !== undefined) return undefined;
+  const isFromOtherCluster = initialUrls.length > 0 && sharesNoMember;
+  if (isFromOtherCluster || findListed(entries, member) !== undefined) return undefined;
   return [
     'member-removed',
     t`${member.name} has member data in ${member.dataDir?.path}, but is not in ${others[0]?.name}’s member list.`,
@@ -178,26 +181,31 @@ function checkSplit(member: MemberEvidence, { members }: Evidence): Problem {
   ];
 }
 
-/** A member moved without updating the cluster: the member list keeps the old peer URL, whatever its settings are now. */
+/**
+ * Finds a member that no longer listens on the peer URL in the member list, for example after a change of its port.
+ * etcd does not update the list when a member's settings change.
+ */
 function checkPeerUrl(member: MemberEvidence, evidence: Evidence): Problem {
   const { name, addresses, container } = member;
-  // A new address has a check of its own.
+  // A member whose host has a new IP address is reported by `moved-peers.ts` instead.
   if (listMovedMembers(evidence).some((each) => each.member === member)) return undefined;
   const entry = getMemberList(evidence).find((each) => each.name === name);
   const listed = (entry?.peerUrls ?? []).flatMap((url) => parseUrl(url) ?? []);
   const listening = getSettingUrls(member, 'listen-peer-urls');
   const advertised = getSettingUrls(member, 'initial-advertise-peer-urls').map(({ url }) => normalizeUrl(url));
-  const isHealthy = evidence.members.some(({ sample }) => sample?.healthy === true);
+  const hasHealthyMember = evidence.members.some(({ sample }) => sample?.healthy === true);
+  if (!hasHealthyMember || isInitialised(member) !== true || listening.length === 0) return undefined;
   // In a container's own network, ports may be forwarded from any address.
-  if (!isHealthy || isInitialised(member) !== true || listening.length === 0 || container?.network) return undefined;
-  const isOwn = (host: string): boolean =>
+  if (container?.network) return undefined;
+  // If the host's addresses are unknown, any address may be one of them.
+  const mayBeLocalAddress = (host: string): boolean =>
     addresses.length === 0 || isLoopback(host) || addresses.some((each) => normalizeIp(each) === host);
   // A DNS name may lead anywhere, and a proxy may serve the advertised URL, so both count as reachable.
   const isReachableAsListed = listed.some(
     ({ url, host, port }) =>
       !isIpAddress(host) ||
       advertised.includes(normalizeUrl(url)) ||
-      listening.some((each) => each.port === port && isReachableAt(each.host, host) && isOwn(host)),
+      listening.some((each) => each.port === port && isReachableAt(each.host, host) && mayBeLocalAddress(host)),
   );
   if (isReachableAsListed || listed.length === 0) return undefined;
   return [
@@ -209,7 +217,7 @@ function checkPeerUrl(member: MemberEvidence, evidence: Evidence): Problem {
 /** Reports a learner if it is unhealthy, or if the user's endpoints have no voting member that clients could use. */
 function checkLearner({ name, sample }: MemberEvidence, { source, members }: Evidence): Problem {
   const hasOnlyLearners = source === 'endpoints' && members.every((each) => each.sample?.isLearner === true);
-  if (sample?.isLearner !== true || !(hasOnlyLearners || !sample.healthy)) return undefined;
+  if (sample?.isLearner !== true || (sample.healthy && !hasOnlyLearners)) return undefined;
   const text = t`${name} is a learner: it rejects linearizable reads and writes until it is promoted.`;
   return ['learner', hasOnlyLearners ? t`${text} The endpoints include no other member.` : text];
 }

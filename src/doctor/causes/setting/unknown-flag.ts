@@ -1,4 +1,8 @@
-/** Cause: etcd was started with a flag that its version does not have. */
+/**
+ * An entry in the doctor's catalog of causes: etcd was started with a flag that its version does not have.
+ * In titles and instructions, `{flag}` without a dollar sign is a placeholder that the doctor fills in later, from a
+ * check's `values` or a pattern's named group. A "release" is a full version such as 3.5.21.
+ */
 
 import { t } from '../../../base/language.ts';
 import { findNearestName } from '../../../base/nearest.ts';
@@ -77,23 +81,26 @@ const REMOVAL_ADVICE: Readonly<Record<string, string>> = {
 function explainFlag(flag: string, release: string | undefined): string | undefined {
   const successor = SUCCESSORS[flag];
   if (successor !== undefined) return t`etcd 3.0 removed --${flag}. Use --${successor}, which accepts full URLs.`;
-  const versionsWithFlag = LATEST_RELEASES.filter((each) => isKnownFlag(flag, each)).map(getMinorVersion);
-  const first = versionsWithFlag[0];
-  const last = versionsWithFlag.at(-1);
-  if (first === undefined || last === undefined) {
-    const nearest = findNearestName(flag, MEANT_VARIABLES.map(toFlagOfVariable));
+  // LATEST_RELEASES has one release of each minor version, oldest first.
+  const supportingMinorVersions = LATEST_RELEASES.filter((each) => isKnownFlag(flag, each)).map(getMinorVersion);
+  const oldest = supportingMinorVersions[0];
+  const newest = supportingMinorVersions.at(-1);
+  if (oldest === undefined || newest === undefined) {
+    // MEANT_VARIABLES: etcd's most common settings, as names of environment variables.
+    const commonFlags = MEANT_VARIABLES.map(toFlagOfVariable);
+    const nearest = findNearestName(flag, commonFlags);
     return nearest && t`No etcd version has --${flag}. Use --${nearest} if that is what you meant.`;
   }
-  if (versionsWithFlag.length === LATEST_RELEASES.length)
+  if (supportingMinorVersions.length === LATEST_RELEASES.length)
     return t`Every version since 2.0 has --${flag}. So a different program or a much older etcd is being started: check its path and version.`;
-  const releasesWithoutFlag = LATEST_RELEASES.filter((each) => !isKnownFlag(flag, each));
-  const releaseWithoutFlag =
-    release !== undefined && !isKnownFlag(flag, release) ? release : releasesWithoutFlag.at(-1);
-  const problem = releaseWithoutFlag === undefined ? undefined : findFlagProblem(flag, releaseWithoutFlag);
+  const releasesLackingFlag = LATEST_RELEASES.filter((each) => !isKnownFlag(flag, each));
+  // The user's release if it lacks the flag, and otherwise the newest release that lacks it.
+  const releaseToExplain = release !== undefined && !isKnownFlag(flag, release) ? release : releasesLackingFlag.at(-1);
+  const problem = releaseToExplain === undefined ? undefined : findFlagProblem(flag, releaseToExplain);
   // Prefers `problem`, which names the version and any replacement, unless it would repeat the flag's name.
   if (REMOVAL_ADVICE[flag] === undefined && problem?.includes(flag) === false) return `--${flag}: ${problem}.`;
   const availability =
-    first === last ? t`Only etcd ${first} supports --${flag}.` : t`etcd ${first} to ${last} support --${flag}.`;
+    oldest === newest ? t`Only etcd ${oldest} supports --${flag}.` : t`etcd ${oldest} to ${newest} support --${flag}.`;
   return `${availability} ${REMOVAL_ADVICE[flag] ?? t`Remove the flag, or run a version that supports it.`}`;
 }
 
@@ -107,6 +114,7 @@ const isGivenToTool = (flag: string, lines: readonly LogLine[]): boolean =>
 /** A flag that etcd refuses although it exists: in another release, or under a name that is almost the same. */
 const detectRefusedFlag: Check = ({ lines }) =>
   lines.flatMap((line): Observation | [] => {
+    // Each of the two patterns captures the flag's name in a group of its own.
     const { flag, quoted } = (mayBeServerLine(line) ? FLAG_REFUSED.exec(line.raw)?.groups : undefined) ?? {};
     const name = flag ?? quoted;
     const advice = name === undefined ? undefined : explainFlag(name, listNamedReleases(lines).at(-1));
@@ -118,6 +126,7 @@ const detectRefusedFlag: Check = ({ lines }) =>
         t`etcd on ${line.host ?? t`the member that logged this`} does not support the flag ${name}.`,
         quoteLine(line),
       ],
+      // `isOwn`: the line has etcd's log format, so it is not another program's report.
       certainty: line.isOwn ? 'proved' : 'likely',
       values: { flag: name },
       instructions: advice,
@@ -125,7 +134,10 @@ const detectRefusedFlag: Check = ({ lines }) =>
     };
   });
 
-/** An unknown flag stops etcd, so a running member must have been started without it and is skipped. */
+/**
+ * Finds an unknown flag in the settings of a member that is not running. An unknown flag stops etcd, so a running member
+ * must have been started without it.
+ */
 const detectUnknownFlag = checkUnknownSettings(
   (member, name, from) =>
     name.startsWith('-') && !isYaml(member, from) && (member.process === undefined || member.notRunning !== undefined),
@@ -164,7 +176,7 @@ export const unknownFlag: Cause = {
       match:
         /['"](?<flag>[^'"]{1,120})['"] is not a valid flag|unknown (?:shorthand )?flag: '?-?-?(?<flag2>[\w-]{1,80})/,
       certainty: 'proved',
-      // As above, with the flags of etcdctl 2 too.
+      // Excludes etcdctl's errors, recognized by its name or by a typical flag of etcdctl 2 or 3.
       when: ({ program, raw }, { groups }) =>
         program !== 'etcdctl' &&
         !/^(?:ca-file|cert-file|key-file|endpoint|peers|no-sync|cacert|cert)$/.test(groups?.flag2 ?? '') &&
@@ -184,6 +196,7 @@ export const unknownFlag: Cause = {
   ],
   checks: [detectUnknownFlag, detectRefusedFlag, detectFlagOfOtherRelease],
   ruledOutBy: [etcdIsRunning],
+  // If the user mentions an upgrade or downgrade, this cause gets this rank among its consequences (1 is the likeliest).
   suggestedBy: { upgraded: 4, downgraded: 3 },
   leadsTo: DOWN,
   instructions: t`Remove or correct {flag}; "etcd --help" lists this version’s flags. An unknown word is often the rest of a value that contains a space, or it starts with a long dash (–) that a web page or text editor substituted for two hyphens.`,
