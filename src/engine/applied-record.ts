@@ -83,7 +83,8 @@ export async function recordApplied(
 ): Promise<void> {
   const { state, history, now } = options;
   if (nextRecord === undefined || history === undefined) return;
-  // A higher serial that no member knows of would hide another computer's change.
+  // Without a member to write to, only the seen record would get a higher serial. That would hide a later change from
+  // another computer.
   if (members.size === 0) return;
   const { previousRecord, profile, isProfileOutdated } = nextRecord;
   const { inspectCertificates: inspect } = await import('../pki/certificate.ts');
@@ -112,6 +113,7 @@ export async function recordApplied(
   };
   // The seen record is saved first, so that after an interruption this computer does not take its own record for
   // another's.
+  // An outdated profile lacks changes from another computer, so these must not count as seen.
   if (!isProfileOutdated) await markSeen(options, record);
   await putRecord(members, record, options);
 }
@@ -130,8 +132,8 @@ function markSeen({ state, history }: ConvergeOptions, { serial, profile }: Seen
 }
 
 /**
- * Records one field that a command has changed outside of a run. Otherwise another computer's replay would undo that
- * change.
+ * Records one field that a command has changed outside of a run. Otherwise another computer's `replay`, which makes
+ * the hosts match its profile, would undo that change.
  */
 export async function recordField(
   members: Members,
@@ -160,6 +162,7 @@ export async function recordField(
 export async function recordUnchanged(options: ConvergeOptions, members: Members, plan: Plan): Promise<void> {
   if (plan.nextRecord === undefined || plan.nextRecord.isProfileOutdated || members.size === 0) return;
   const { previousRecord, profile, changesSettings } = plan.nextRecord;
+  // `changesSettings`: the run changes a recorded setting. `isUnsaved`: the operation itself has made an unsaved edit.
   if (changesSettings && options.isUnsaved) return recordApplied(options, members, plan);
   // A run that was killed after its last action has left the old record, which would count once the members are down.
   const isRecordStale =
@@ -168,14 +171,16 @@ export async function recordUnchanged(options: ConvergeOptions, members: Members
 
   const { seenRecord } = options.history ?? {};
   if (seenRecord && (previousRecord === undefined || previousRecord.serial < seenRecord.serial)) {
-    // The members have no record, or an older one. An edit that changes no file would count as pending forever.
+    // The members have no record, or an older one. The seen record still takes over the user's edits of the profile:
+    // otherwise an edit that changes no file would count as not applied forever.
     if (listPendingEdits(seenRecord.profile, profile).length === 0) return;
     return markSeen(options, { ...seenRecord, profile: withToken(profile, plan.resolved.token) });
   }
   if (previousRecord === undefined) return;
   const isSeenRecordCurrent = seenRecord?.serial === previousRecord.serial && seenRecord.saved === undefined;
   if (isSeenRecordCurrent && (changesSettings || listPendingEdits(seenRecord.profile, profile).length === 0)) return;
-  // A renewal with nothing due has not put its settings into effect.
+  // A run can end without actions although settings differ, such as a renewal with nothing due. Then the recorded
+  // settings stay in effect.
   const effectiveSettings = changesSettings
     ? previousRecord.profile
     : withToken(profile, previousRecord.profile.etcd.token);

@@ -25,7 +25,7 @@ type WaitOptions = Pick<
  */
 export async function waitForCertificates(options: WaitOptions, requested: Waiting): Promise<void> {
   const { state, emit, signal } = options;
-  const check = async () => {
+  const readFolder = async () => {
     // The folder's signature (a value that changes with its files, nothing cryptographic) is taken before the files are
     // read, so that a file that arrives meanwhile counts as a change.
     const signature = await state.requests.signature();
@@ -36,9 +36,10 @@ export async function waitForCertificates(options: WaitOptions, requested: Waiti
       missing: requested.missing.filter((id) => requests[id]?.certificatePem === undefined),
     };
   };
-  let { signature, missing, refused } = await check();
+  let { signature, missing, refused } = await readFolder();
   if (missing.length === 0) return;
   await recordResume(options, missing);
+  // Watching the folder needs a terminal, and an operation whose notes the user sees.
   if (options.waitsForCertificates !== true || options.operation.isSilent)
     throw createMissingError('waiting', options, { ...requested, missing });
   const { folder } = state.requests;
@@ -68,7 +69,7 @@ export async function waitForCertificates(options: WaitOptions, requested: Waiti
         ? createMissingError('interrupted', options, { ...requested, missing })
         : error;
     }
-    ({ signature, missing, refused } = await check());
+    ({ signature, missing, refused } = await readFolder());
   }
 }
 

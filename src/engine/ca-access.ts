@@ -1,5 +1,5 @@
 /**
- * Adds to a plan the actions that create the roles and logins which it needs at its CA. Every plan passes here;
+ * Adds to a plan the actions that create the roles and logins which the run needs at an external CA such as Vault. Every plan passes here;
  * `ca/vault/access/provider.ts` decides what may be created.
  */
 
@@ -8,7 +8,7 @@ import { isBlocked } from '../plan/finding.ts';
 import { listLeavesToSign } from '../plan/plan.ts';
 import type { Plan } from '../plan/types.ts';
 
-/** @returns undefined for a CA without logins, and for a plan that needs none */
+/** @returns undefined for a CA without logins, and for a plan that needs none, uninstalls (`removal`) or is blocked */
 export async function planAccess(source: CaSource, plan: Plan): Promise<AccessPlan | undefined> {
   if (source.access === undefined || plan.removal || isBlocked(plan)) return undefined;
   const leavesToSign = listLeavesToSign(plan);

@@ -105,7 +105,7 @@ const PROGRAMS: readonly ClientProgram[] = [
 /** Prints `FILE:ENDPOINT` for the given endpoints, and nothing else of a file: some have passwords. */
 const SCRIPT = fillScript(scriptTemplate, { FILES });
 
-/** `https://10.0.11.1:2379` as such files also have it, without scheme. */
+/** Some clients' files list an endpoint without its scheme: `10.0.11.1:2379`. */
 const withoutScheme = (url: string): string => url.replace(/^https?:\/\//, '');
 
 /**
@@ -181,9 +181,9 @@ async function findOldEndpoints(
         endpointsByFile.set(file, [...(endpointsByFile.get(file) ?? []), endpoint]);
       }
       return [...endpointsByFile].flatMap(([file, endpoints]) => {
-        const has = (url: string) => endpoints.includes(url);
-        const hasRemovedEndpoint = oldUrls.some((url) => has(url) && !newUrls.includes(url));
-        const lacksAddedEndpoint = oldUrls.every(has) && !newUrls.every(has);
+        const isInFile = (url: string) => endpoints.includes(url);
+        const hasRemovedEndpoint = oldUrls.some((url) => isInFile(url) && !newUrls.includes(url));
+        const lacksAddedEndpoint = oldUrls.every(isInFile) && !newUrls.every(isInFile);
         return hasRemovedEndpoint || lacksAddedEndpoint ? [{ host, file }] : [];
       });
     }),

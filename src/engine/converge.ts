@@ -30,6 +30,7 @@ export type { ConvergeResult };
 export async function converge(options: ConvergeOptions): Promise<ConvergeResult> {
   for (;;) {
     const result = await connectAndRun(options);
+    // The outcome `waiting` is about certificates from an external CA, not about waiting edits.
     if (result.outcome !== 'waiting') return result;
     const { waitForCertificates } = await import('./await-certificates.ts');
     await waitForCertificates(options, result.waiting);
@@ -88,7 +89,7 @@ interface NeededEdits {
 
 async function planAndRun(givenOptions: ConvergeOptions, connections: Connections): Promise<RoundResult | NeededEdits> {
   const { transports, errors } = splitConnections(connections);
-  // `settle` lets the operation decide which hosts take part.
+  // An operation may change the options before planning, to decide which hosts take part.
   const options = (await givenOptions.operation.settle?.(givenOptions, transports)) ?? givenOptions;
   const unreachableHosts = toUnreachableHosts(pickMembers(options.profile, errors));
   const stamp = formatStamp(options.now());
@@ -110,7 +111,8 @@ async function planAndRun(givenOptions: ConvergeOptions, connections: Connection
     const result = await runPhases({ options, transports, members, source: caSource, planNow, stamp });
     if (result.outcome === 'waiting' || result.outcome === 'declined') return result;
     if (result.plan.skipped) return { ...result, skipped: result.plan.skipped.hosts };
-    // After changes, the phases record the healthy state themselves. Without any, the plan's facts still hold.
+    // The hosts' healthy state is saved as a baseline for the doctor. After changes, `runPhases` has done that. Without
+    // changes, the facts that were read for the plan still hold.
     if (result.outcome === 'nothing-to-do' && !result.plan.removal) await recordHealthy(options, facts);
     return result;
   } finally {

@@ -18,6 +18,7 @@ import { findArchiveShortcut, formatRemedies } from './stop-text.ts';
 /** @throws WizardError `preflight` if a finding stops the plan */
 export function assertNoStop(plan: Plan, options: StoppedRun): void {
   const stops = plan.findings.filter(({ severity }) => severity === 'stop');
+  // Groups similar findings. `true` includes those that the user has accepted before.
   const problems = selectFindings(stops, true);
   const [first] = problems;
   if (first === undefined) return;
@@ -48,8 +49,9 @@ const explainProblems = (problems: readonly PreflightFinding[]): string[] =>
 type StoppedRun = Pick<ConvergeOptions, 'profileName' | 'operation' | 'isUnsaved'> & Partial<RunChoices>;
 
 /**
- * The advice after a blocked plan. After a plain replay (the run that applies the profile) it ends with `plan`. That
- * command knows no flags or other operations, so those are run again instead.
+ * The advice after a blocked plan, and the command to retry. For a replay (the run that applies the profile) without
+ * flags, the retry is `etcd-wizard plan`. Any other command is repeated as it was given, because `plan` cannot stand in
+ * for it.
  */
 function listNext(remedies: string[], run: StoppedRun): { next: string[]; retry: string } {
   const { profileName, isUnsaved, takeOver = [] } = run;
@@ -91,6 +93,7 @@ export function createUnfinishedError({ actions }: Plan): WizardError {
         'chronyc sources; timedatectl timesync-status',
       ],
     });
+  // Otherwise the remaining step is the installation of etcd's package.
   const { manager = 'apt', packages: [name = ''] = [] } = first?.kind === 'install-package' ? first : {};
   return new WizardError('install', t`${host}: the etcd package was installed, but etcd is missing.`, {
     host,
@@ -111,7 +114,10 @@ export function markRetry(error: WizardError, options: RunChoices): WizardError 
   return error.next.includes(nameProgram(retry)) ? error.extend({ shortcuts: { retry } }) : error;
 }
 
-/** Adds to an error what has been changed, and the command to continue. */
+/**
+ * Adds to an error what has been changed, and the command to continue.
+ * @param touched the hosts that the run has changed, with `CONTROLLER` for this computer
+ */
 export function addProgress(error: WizardError, touched: ReadonlySet<string>, options: RunChoices): WizardError {
   const { command, beginsAnew } = options.operation;
   // Without the flag the next run would create a CA with an unencrypted key.

@@ -60,7 +60,7 @@ export async function gather({
   const facts = new Map<string, HostFacts>();
   const errors = new Map<string, WizardError>();
 
-  /** Hosts to inspect. */
+  /** The hosts to inspect: those of the profile that are connected. */
   const targets = profile.hosts.flatMap(({ name }) => {
     const [transport, hostQuestions] = [transports.get(name), questions.get(name)];
     return transport && hostQuestions ? [{ name, transport, hostQuestions }] : [];
@@ -104,8 +104,8 @@ export async function gather({
   };
   let [observed] = await Promise.all([observe(profile), ...inspections]);
   const listFacts = () => profile.hosts.flatMap(({ name }) => facts.get(name) ?? []);
-  // Members are asked again at their old client ports. Otherwise they would pass for stopped, and all be restarted at
-  // once.
+  // If the profile changes the client port, members are asked again at their old one. Otherwise they would pass for
+  // stopped, and all be restarted at once.
   const formerPorts = embedded ? undefined : findFormerPorts(profile, listFacts());
   if (formerPorts) observed = await observe(withClientPorts(profile, formerPorts));
   // A host is inspected a second time if the first results raise new questions.
@@ -147,13 +147,13 @@ function withoutDanglingLinks(facts: HostFacts, { paths = [] }: FactQuestions): 
  * which is only stopped if it is empty.
  */
 export async function countForeignKeys(transport: Transport, { etcdProcesses }: HostFacts): Promise<void> {
-  const defaultMembers = etcdProcesses.filter(
+  const possibleDefaultMembers = etcdProcesses.filter(
     ({ environment, argv }) =>
       argv.length <= 1 && !Object.keys(environment).some((name) => name.endsWith('_CERT_FILE')),
   );
-  if (defaultMembers.length === 0) return;
+  if (possibleDefaultMembers.length === 0) return;
   const { countStoredKeys } = await import('../health/stored-keys.ts');
-  for (const member of defaultMembers) member.keyCount = await countStoredKeys(transport, member);
+  for (const member of possibleDefaultMembers) member.keyCount = await countStoredKeys(transport, member);
 }
 
 /**
@@ -177,7 +177,7 @@ export async function observeMembers(
     : observeAfterElection({ ...target, members: listMembers({ ...profile, addressing: 'ip' }) });
 }
 
-/** Mistaking an election for an outage would restart all members at once. */
+/** Polls while members answer but none serves. Mistaking an election for an outage would restart all members at once. */
 async function observeAfterElection(
   target: ClusterTarget & { signal: AbortSignal },
 ): Promise<ObservedCluster | undefined> {

@@ -44,7 +44,7 @@ export function toUnreachableHost(host: string, error: WizardError): Unreachable
   const changedHostKey = error instanceof ChangedKeyError && { changedKey: error.key };
   if (CODES_OF_REACHED_HOSTS.includes(code))
     return { host, what: message, reason: why ?? '', next: [...next], ...changedHostKey };
-  // The finding already states that the host could not be reached.
+  // The plan will say that the host could not be reached, so the message of a failed connection would repeat that.
   const texts = step === 'connecting' && why !== undefined ? [why] : [message, why];
   return { host, reason: texts.filter(Boolean).join(' '), next: [...next] };
 }

@@ -13,6 +13,7 @@ import type { ConvergeOptions, Operation } from './options.ts';
 
 type Run = Pick<ConvergeOptions, 'operation' | 'state' | 'now' | 'profileName' | 'takeOver' | 'embedded'>;
 
+/** The operation's journal entry. One that defines none is entered as a replay. */
 const getEntry = ({ journal }: Operation) => ({ kind: 'replay' as const, members: [], decided: {}, ...journal });
 
 /**
@@ -55,7 +56,8 @@ export function getCommandAfterSigning(run: Pick<Run, 'operation' | 'profileName
 }
 
 export async function beginOperation(run: Run): Promise<void> {
-  // Such an operation tracks its own progress, and an embedded (local) cluster ends with its run.
+  // No entry is needed if the operation tracks its own progress (`hasOwnRecord`), or if the cluster is embedded: it
+  // runs on this computer and ends with its run.
   if (run.operation.hasOwnRecord || run.embedded) return;
   await run.state.operations.begin({ ...getEntry(run.operation), command: getResumeCommand(run), begunAt: run.now() });
 }
@@ -93,7 +95,9 @@ export function listOwnRequests(
   requests: Readonly<Record<string, { command?: string }>>,
 ): string[] {
   const ids = Object.keys(requests);
+  // A request with a `command` belongs to an operation that does only its own work; see `getOwnCommand`.
   if (!postponesOtherWork(operation)) return ids.filter((id) => requests[id]?.command === undefined);
+  // A move to new addresses takes all requests. Any other such operation takes those of its members.
   if (isMove(operation)) return ids;
   const members = operation.journal?.members ?? [];
   return ids.filter((id) => members.some((name) => id.startsWith(`${name}/`)));

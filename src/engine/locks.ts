@@ -35,6 +35,7 @@ export async function withLocks<T>(
   const timer = setInterval(() => void refresh(locks, lockLost), REFRESH_MS);
   try {
     for (const { note } of locks) if (note) options.emit({ type: 'note', text: note });
+    // Each lock has a guarded transport, whose commands the host refuses once the lock is lost.
     const guardedByHost = new Map(locks.map(({ host, transport }) => [host, transport]));
     const guardedTransports = new Map(
       [...options.transports].map(([name, each]) => [name, guardedByHost.get(each.host) ?? each]),

@@ -14,8 +14,8 @@ export async function withLosses(
   input: PlanInput,
   plan: Plan,
 ): Promise<Plan> {
-  // `restored`: the data that a restore puts in place. `leftOut`: readings of the hosts that a rescue leaves out, made
-  // in `features/rescue/left-out.ts`.
+  // `restored`: the data that a restore puts in place. `leftOut`: readings of the hosts that a rescue (the
+  // recovery from a lost quorum) leaves out, made in `features/rescue/left-out.ts`.
   const { restored, leftOut = [] } = operation.plan ?? {};
   const folders = listDataToRead(input, plan, restored);
   if (plan.actions.length === 0 || folders.length + leftOut.length === 0) return plan;
@@ -27,10 +27,11 @@ export async function withLosses(
     folders.map(async (folder) => {
       // The plan already knows why this folder cannot be read.
       if ('problem' in folder) return folder;
-      const { host, from, problemIfEmpty: problem } = folder;
+      const { host, from: dataDir, problemIfEmpty } = folder;
       const transport = connected.get(host);
-      const reading = transport && (await readDatabase(transport, from, signal));
-      return reading ?? (problem === undefined ? undefined : { host, problem });
+      const reading = transport && (await readDatabase(transport, dataDir, signal));
+      // A folder without data is ignored, unless the plan expects data there and has a text for that case.
+      return reading ?? (problemIfEmpty === undefined ? undefined : { host, problem: problemIfEmpty });
     }),
   );
   return withDataLosses(input, plan, {

@@ -66,11 +66,13 @@ export interface ConvergeOptions extends JobSecrets {
   takeOver: string[];
   /** The run may undo newer changes from another computer (--undo-newer). */
   undoNewer?: boolean | undefined;
+  /** Encrypts the key of a CA that this run creates (--encrypt-ca). */
   newCaPassphrase?: string;
   downloadProblem?: PlanInput['downloadProblem'];
   fallbackRelease?: PlanInput['fallbackRelease'];
   /** Absent for an embedded cluster, which has no hosts. */
   jobs?: readonly HostJob[];
+  /** How each kind of entry in the journal of unfinished operations is described and finished. */
   journalKinds?: JournalKinds;
   /** Absent if no client has installed files. */
   clients?: ClientUpdater | undefined;
@@ -111,6 +113,7 @@ export interface Operation {
   owns?: Owns | undefined;
   /** Where the operation may differ from a replay. */
   allowed: Allowed;
+  /** How the operation extends or replaces the replay's plan. */
   plan?: OperationPlan;
   /** The command that runs the operation again, also after an interruption. Default: a replay. */
   command?: string;
@@ -124,11 +127,11 @@ export interface Operation {
   beginsAnew?: boolean;
   /** Its entry in the journal of unfinished operations. Default: a replay. */
   journal?: Pick<UnfinishedOperation, 'kind'> & Partial<Pick<UnfinishedOperation, 'members' | 'decided'>>;
-  /** It records its progress itself, and needs no entry in the journal. */
+  /** The operation gets no entry in the journal, because its progress is tracked in another way. */
   hasOwnRecord?: true;
   /** It removes the cluster, and with it the files of its clients. */
   disconnectsClients?: true;
-  /** A host that is no longer in the profile, and is connected, too. */
+  /** A host that leaves the cluster. The run connects to it although the profile no longer lists it. */
   formerHost?: ProfileHost;
   /** The client URLs before this operation, which clients may still have. */
   formerUrls?: readonly string[];

@@ -49,8 +49,10 @@ interface Run {
   /** Connections to the members and, during a removal, to the former member's host. */
   transports: ReadonlyMap<string, Transport>;
   members: ReadonlyMap<string, Transport>;
+  /** The cluster's CA. */
   source: CaSource;
   planNow: PlanNow;
+  /** The run's timestamp, for the names of backups. */
   stamp: string;
 }
 
@@ -69,7 +71,8 @@ export async function runPhases(runOfAllHosts: Run): Promise<RoundResult> {
     return await withLocks({ ...options, transports }, async (signal, guardedTransports, locks) => {
       // Another run may have changed the hosts before the lock was taken.
       const currentPlan = await makePlan(run, locks);
-      if (!isSamePlan(plan, currentPlan) && !(await confirmAgain(options, currentPlan, true)))
+      const haveHostsChanged = !isSamePlan(plan, currentPlan);
+      if (haveHostsChanged && !(await confirmAgain(options, currentPlan, haveHostsChanged)))
         return { outcome: 'declined', plan: currentPlan, summary: [t`Nothing was changed.`] };
       const lockedRun = withoutSkipped(
         { ...run, options: { ...options, signal }, transports: guardedTransports },
@@ -119,6 +122,7 @@ function noteUnusedPassphrase({ newCaPassphrase, profile, emit }: ConvergeOption
 
 async function confirm({ interaction, state }: ConvergeOptions, plan: Plan): Promise<boolean> {
   if (!(await interaction.acceptPlan(plan, false))) return false;
+  // Warnings count as accepted only if a person has read the plan, not if a flag has accepted it.
   if (interaction.readsPlans) await state.acceptedWarnings.add(plan.findings);
   return true;
 }
@@ -170,6 +174,7 @@ async function apply(run: Run, firstPlan: Plan, touched: Set<string>): Promise<A
       return { outcome: 'declined', plan, summary: [t`The first plan was applied; nothing else was changed.`] };
     await begin(run, plan);
   }
+  // These two kinds of actions are applied further down, after all others.
   const actions = plan.actions.filter(({ kind }) => kind !== 'client-files' && kind !== 'record-settings');
   const members = pickMembers(options.profile, transports);
   // A new CA goes into the members' record of applied settings first, so that a run from another computer does not
@@ -201,16 +206,19 @@ async function begin({ options, members }: Run, plan: Plan): Promise<void> {
 
 async function verify({ options, members, stamp }: Run, applied: Applied): Promise<RoundResult> {
   const { plan, peerCredentials, formerUrls } = applied;
+  // An uninstall leaves no cluster to verify.
   if (plan.removal) {
     const clientLines = (await options.clients?.conclude(options, plan)) ?? [];
     return { outcome: 'removed', plan, summary: [...(await conclude(options, plan, stamp)), ...clientLines] };
   }
+  // Set while certificates from an external CA are missing, so the operation is not finished yet.
   const { waiting } = plan;
   // Writing CSRs does not change the cluster, so there is nothing to verify.
   if (waiting && plan.actions.every(({ kind }) => ['request', 'adopt-ca', 'rotate-ca'].includes(kind)))
     return { outcome: 'waiting', waiting };
   if (!waiting) await options.operation.beforeVerification?.(options, plan);
-  // Rerunning such an operation would repeat every step. Close it now, so that a failed verification needs only a replay.
+  // `beginsAnew`: rerunning the operation would repeat every step. Its journal entry is closed now, so that a failed
+  // verification needs only a replay, the plain run that applies the profile.
   if (!waiting && options.operation.beginsAnew) await endOperations(options);
   const pendingFacts = readChangedHosts(options, members);
   const pendingSummary: Promise<string[]> | string[] = isVerifiable(plan)
@@ -284,5 +292,6 @@ async function adviseClients(
   if (operation.formerUrls === undefined && formerUrls.every((url) => urls.includes(url))) return [];
   const { listClientAdvice } = await import('./client-settings.ts');
   const { credentials } = await requireMemberAccess(profile, state);
-  return listClientAdvice(members, formerUrls, listMembers(profile), credentials.caPem === '', profile);
+  const servesWithoutTls = credentials.caPem === '';
+  return listClientAdvice(members, formerUrls, listMembers(profile), servesWithoutTls, profile);
 }

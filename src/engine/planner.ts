@@ -51,7 +51,7 @@ export async function createPlanner(
   let facts: readonly HostFacts[] = [];
   let absentHosts = unconnectedHosts;
   const computePlan = async () => {
-    const controllerState = await readRecords(options);
+    const controllerState = await readControllerState(options);
     const access = await readMemberAccess(profile, state);
     const clientPlaces = await state.readClientPlaces();
     const unreachable = [...absentHosts];
@@ -102,17 +102,23 @@ export async function createPlanner(
     const history = await withBackupCounts(options, transports, reading.plan);
     if (history !== options.history) reading.plan = planWithHistory(reading.input, operation.plan, history);
     const completedPlan = await completePlan({ ...options, history }, source, reading);
-    return withLosses(options, connected, reading.input, await withRevokedKey(options, transports, completedPlan));
+    return withLosses(
+      options,
+      connected,
+      reading.input,
+      await withRevocationUpdate(options, transports, completedPlan),
+    );
   };
   let lastPlan: { at: number; plan: Plan } | undefined;
   return async (locks) => {
-    // Each lock's last release is still the one that the facts show, so no other run has held it since.
-    const isUnchanged = locks?.every(
+    // `lastRelease` identifies the last time that a host's lock was given back. If it is still the one in the facts, no
+    // other run has held the lock since they were read.
+    const hasNoRunIntervened = locks?.every(
       ({ host, lastRelease }) =>
         lastRelease !== undefined && facts.some((each) => each.host === host && each.lastRelease === lastRelease),
     );
     const at = performance.now();
-    if (lastPlan === undefined || !isUnchanged || at - lastPlan.at > RECENT_MS)
+    if (lastPlan === undefined || !hasNoRunIntervened || at - lastPlan.at > RECENT_MS)
       lastPlan = { at, plan: await computePlan() };
     return lastPlan.plan;
   };
@@ -147,8 +153,8 @@ async function completePlan(options: ConvergeOptions, source: CaSource, reading:
     withAccess(planWith({ ...input, authority, withoutLogin: access?.withoutLogin }), access);
   if (!needsAuthority(input, planWithArchives)) return access ? planWithAccess() : planWithArchives;
   const authority = await source.inspect(listLeavesToSign(planWithArchives));
-  // Any other CA is external and signs later, so the plan needs the certificates that have come back so far.
   if (authority.signs === 'now') return planWithAccess(authority);
+  // This CA is external and signs later, so the plan needs the certificates that have come back so far.
   const { listCertificateFindings, readSignedCertificates } = await import('./signed-certificates.ts');
   const signedCertificates = await readSignedCertificates(options.state, options.now(), authority);
   return planWith({
@@ -158,8 +164,11 @@ async function completePlan(options: ConvergeOptions, source: CaSource, reading:
   });
 }
 
-/** Every run that changes something stores the revocations in etcd. An otherwise empty replay needs an action for that. */
-async function withRevokedKey(
+/**
+ * Adds an action that updates the etcd key with the list of revoked certificates, if that key is outdated. Only an empty
+ * plan of a plain run needs it: every run that changes something stores the list anyway.
+ */
+async function withRevocationUpdate(
   options: ConvergeOptions,
   transports: ReadonlyMap<string, Transport>,
   plan: Plan,
@@ -177,7 +186,7 @@ async function withRevokedKey(
  * Reads this computer's state of the cluster. It leaves out the unfinished operations that this run continues, so that
  * the plan does not warn about them. A dry run keeps them all.
  */
-async function readRecords(options: ConvergeOptions): Promise<ControllerState> {
+async function readControllerState(options: ConvergeOptions): Promise<ControllerState> {
   const { state, journalKinds, dryRun } = options;
   const known = await state.read();
   if (dryRun) return { ...known, running: await findRunning(state.folder) };

@@ -6,7 +6,7 @@ import type { Transport } from '../hosts/transport.ts';
 import { listFactQuestions } from '../plan/questions.ts';
 import type { ConvergeOptions } from './options.ts';
 
-/** Lets {@link readChangedHosts} share a sudo call with the step before it. */
+/** Tells the transports that {@link readChangedHosts} follows, so that it can share a sudo call with the step before it. */
 export async function announceReading(transports: ReadonlyMap<string, Transport>): Promise<void> {
   const { announceFacts } = await import('../hosts/facts.ts');
   for (const transport of transports.values()) announceFacts(transport);
@@ -19,6 +19,7 @@ export async function readChangedHosts(
 ): Promise<HostFacts[]> {
   if (embedded) return [];
   const { gatherFacts } = await import('../hosts/facts.ts');
+  // `adopted`: how the members that etcd-wizard did not set up were running.
   const { adopted } = await state.read();
   const questions = listFactQuestions(profile, undefined, { adopted, issued: {} }, jobs);
   const read = async ([name, transport]: [string, Transport]) => {

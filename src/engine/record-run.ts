@@ -1,4 +1,7 @@
-/** What this computer records at the beginning and at the end of a run. */
+/**
+ * What this computer saves at the beginning and at the end of a run: in its state folder (`state`), in the stored
+ * profile, and in the journal of unfinished operations.
+ */
 
 import { quote } from '../base/quote.ts';
 import { isRestore, postponesOtherWork } from '../plan/allowed.ts';
@@ -13,33 +16,48 @@ import type { ConvergeOptions } from './options.ts';
 import { canCompletePhase } from './verify/rotation.ts';
 
 /**
- * Records decisions before the first host is changed, so that a resumed run reuses them. A restore records its new token later,
- * because the user can still abandon it until the members stop.
+ * Saves the values that the plan has decided (`plan.resolved`: cluster token, checksums of etcd's release archives,
+ * revoked certificates) before the first host is changed, so that a resumed run reuses them. A restore saves its new
+ * token later, because the user can still abandon it until the members stop.
  */
 export async function recordDecisions(options: ConvergeOptions, plan: Plan): Promise<void> {
-  const { resolved, waiting, unfinished, removal } = plan;
-  if (removal) return;
-  const { state, record, operation } = options;
+  // A preliminary plan has only first steps, such as an installation. The rest of the run is planned after those, in a
+  // second plan that the user may still decline.
+  const { resolved, waiting: awaitedCertificates, unfinished: isPreliminary, removal: isUninstall } = plan;
+  if (isUninstall) return;
+  const { state, record: saveToProfile, operation } = options;
   await state.cas.writeTrusted();
   for (const job of options.jobs ?? []) await job.record?.(options);
   if (isRestore(operation)) return;
-  // An `unfinished` plan has only preliminary steps. A revocation then takes effect in the second plan, which the user
-  // may still decline.
-  const isDecided = (each: RevokedCertificate) => !(unfinished && state.revocation?.certificates.includes(each));
-  await state.saveResolved({ ...resolved, revoked: resolved.revoked?.filter(isDecided) });
+  // A revocation that this run proposes takes effect only with the second plan, so a preliminary plan does not save it.
+  const postponedRevocation = isPreliminary ? state.revocation : undefined;
+  const isPostponed = (each: RevokedCertificate) => postponedRevocation?.certificates.includes(each);
+  await state.saveResolved({ ...resolved, revoked: resolved.revoked?.filter((each) => !isPostponed(each)) });
+  // A new cluster has no record of applied settings yet. Until it has one, the settings of its setup stand in.
   if (plan.state === 'new' && plan.nextRecord && options.history?.seenRecord === undefined) {
     const { profile } = plan.nextRecord;
     await saveFirstSettings(state, { ...profile, etcd: { ...profile.etcd, token: resolved.token } });
   }
+  // The operation has not begun while it waits for an external CA, or while its revocation is postponed.
+  const beginsNow = plan.actions.length > 0 && !awaitedCertificates && !postponedRevocation;
   // The order matters if the run is killed. A journal entry implies that the revocations are saved, and it must exist
   // before the profile drops a removed host.
-  if (!waiting && plan.actions.length > 0 && !(unfinished && state.revocation)) await beginOperation(options);
-  await record({ token: resolved.token, archives: resolved.archives, ...(waiting && { waits: true }) });
+  if (beginsNow) await beginOperation(options);
+  await saveToProfile({
+    token: resolved.token,
+    archives: resolved.archives,
+    ...(awaitedCertificates && { waits: true }),
+  });
 }
 
-/** Records the end of the operation, the cluster's CA, and that the cluster has data. Requests left open by a killed run are closed. */
+/**
+ * Saves the end of the operation, the cluster's CA, and that the cluster has data. Also closes the certificate signing
+ * requests (CSRs) that a killed run left open.
+ * @param stamp the run's timestamp
+ * @returns the operation's lines for the summary
+ */
 export async function conclude(options: ConvergeOptions, plan: Plan, stamp: string): Promise<string[]> {
-  const { profile, profileName, state, record, now, operation } = options;
+  const { profile, profileName, state, record: saveToProfile, now, operation } = options;
   const summary = (await operation.conclude?.(options, plan)) ?? [];
   if (plan.removal) return summary;
   const { inspectCertificate, inspectCertificates } = await import('../pki/certificate.ts');
@@ -50,7 +68,9 @@ export async function conclude(options: ConvergeOptions, plan: Plan, stamp: stri
   const isFirstPhase = (await state.cas.rotation())?.phase === 'trust';
   await state.markBootstrapped(now(), {
     keepsAdopted: postponesOtherWork(operation) || isFirstPhase || !includedAllHosts,
+    // Where the external CA is, if there is one.
     caPlace: hasOwnAuthority(profile) ? undefined : formatCaPlace(profile),
+    // The cluster counts as verified only if no member was left out.
     isWhole: includedAllHosts,
   });
   const { requests = {}, ca, issued, clients } = await state.read();
@@ -63,13 +83,14 @@ export async function conclude(options: ConvergeOptions, plan: Plan, stamp: stri
     finishedRequests = finishedRequests.filter((id) => keysInUse.includes(requests[id]?.publicKey));
   }
   await state.requests.archive(finishedRequests, { stamp, profileArg: quote(profileName) });
-  const pem = ca.client?.certificatePem;
-  await record({
+  const caPem = ca.client?.certificatePem;
+  await saveToProfile({
     token: plan.resolved.token,
     archives: plan.resolved.archives,
-    caFingerprint: pem && inspectCertificate(pem).fingerprint,
+    caFingerprint: caPem && inspectCertificate(caPem).fingerprint,
     verified: true,
   });
+  // Clears the saved progress of a restore, if there was one.
   await state.saveRestore(undefined);
   await endOperations(options);
   // This comes last: once the rotation ends, a profile that still has the old CA's fingerprint is rejected.

@@ -64,7 +64,8 @@ function listEditsThatMayWait(options: ConvergeOptions): Difference[] {
   const { wantedProfile, savedProfile, owns } = history;
   const oldSettings = applyOwnEdit(seenRecord.profile, history);
   const differences = listPendingEdits(oldSettings, wantedProfile);
-  // A run with a profile given by its path bypasses the saved profile. The differences that it left are no edits.
+  // An earlier run may have applied a profile file instead of the saved profile. Fields in which the saved profile
+  // differs only for that reason are not edits of the user.
   const pendingEdits = savedProfile ? withoutBypassed(differences, seenRecord) : differences;
   return pendingEdits.filter((edit) => canWait(edit) && !isFirstSchedule(edit) && !owns?.(edit));
 }
@@ -92,6 +93,7 @@ export async function inspectCluster(
     signal,
   });
   const now = Date.now();
+  // The token, take-overs and switches matter only for planning, so they stay empty.
   return buildClusterView({
     profile,
     ...gathered,

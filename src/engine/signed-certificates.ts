@@ -39,7 +39,7 @@ export async function readSignedCertificates(
     }),
   ) as Partial<Record<Anchor, string>>;
   const chainPem = [ca.client?.chainPem, ca.peer?.chainPem, trusted.chainPem].filter(Boolean).join('\n');
-  // A certificate for a lost key is useless.
+  // `lost`: the request's private key is missing, so a certificate for it would be useless.
   const usableRequests = Object.fromEntries(Object.entries(requests).filter(([, { lost }]) => lost !== true));
   const matched = matchResponses({
     requests: usableRequests,
@@ -49,11 +49,11 @@ export async function readSignedCertificates(
     settled: await listKeysInUse(controllerState),
     now,
   });
-  const signed = Object.entries(requests).map(([id, record]) => {
+  const requestsWithCertificates = Object.entries(requests).map(([id, record]) => {
     const certificatePem = matched.certificates[id];
     return [id, certificatePem === undefined ? record : { ...record, certificatePem }] as const;
   });
-  return { ...matched, requests: Object.fromEntries(signed) };
+  return { ...matched, requests: Object.fromEntries(requestsWithCertificates) };
 }
 
 /** Public keys of the certificates in use. Their files may still be in the folder, and answer no open request. */
@@ -63,7 +63,7 @@ async function listKeysInUse({ issued, clients }: ControllerState): Promise<stri
   return pems.flatMap((pem) => inspectCertificates(pem).map(({ publicKey }: CertificateInfo) => publicKey));
 }
 
-/** One finding for each unusable file, and one for each accepted difference. */
+/** One finding for each unusable file, and one for each harmless difference between a certificate and its CSR. */
 export function listCertificateFindings({
   refused,
   notes,

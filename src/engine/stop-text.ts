@@ -16,7 +16,8 @@ export function formatRemedies(stops: readonly PreflightFinding[]): string[] {
     const hosts = unique(findings.flatMap((each) => each.hosts));
     const steps = (findings[0]?.remedy ?? []).flatMap((step, index) => {
       const variants = unique(findings.map(({ remedy }) => remedy[index] ?? step));
-      // A sentence is merged into one that names all hosts. A command is listed for each host.
+      // Sentences that each name one host are merged into one that names all hosts. A command is listed for each host,
+      // and a sentence of a finding about several hosts stays as it is.
       const keepsVariants = variants.length === 1 || isCommand(step) || findings.some((each) => each.hosts.length > 1);
       return keepsVariants ? variants : replaceHosts(step, hosts, hosts.join(', '));
     });

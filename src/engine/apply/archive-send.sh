@@ -8,6 +8,7 @@ umask 022
 LC_ALL=C; export LC_ALL
 root=$1 name=$2 sum=$3 version=$4 arch=$5 top=$6
 shift 6
+## `work` is a temporary folder. Its name ends with this shell's process ID, which shows later whether its run has ended.
 work=$root/.$name.$$
 fail() { printf '%s\n' "@! $1" >&2; rm -rf -- "$work"; exit 70; }
 mkdir -p -- "$root" || fail "$root cannot be made"
@@ -23,6 +24,7 @@ trap 'rm -rf -- "$work"; exit 143' HUP INT TERM PIPE
 mkdir -- "$work" "$work/programs" || fail "$root cannot be written to"
 archive=$work/archive.tar.gz
 : >"$archive" || fail "$root cannot be written to"
+## A background loop reports the received bytes every second. It is ended with KILL, for this reason:
 # A newly forked shell may lose a TERM. It also ends when the archive is gone.
 { while sleep 1 >/dev/null && [ -e "$archive" ]; do printf '%s\n' "@got $(stat -c %s "$archive")"; done; } </dev/null 2>/dev/null &
 watcher=$!
@@ -32,6 +34,7 @@ kill -KILL "$watcher" 2>/dev/null
 [ $taken -eq 0 ] || fail 'the archive could not be stored'
 is=$(sha256sum <"$archive"); is=${is%% *}
 [ "$is" = "$sum" ] || fail "the archive did not arrive whole: it has the sum $is"
+## The loop puts the archive's folder before each program name in the arguments.
 # One call for all programs: each call decompresses the whole archive.
 for program in "$@"; do shift; set -- "$@" "$top/$program"; done
 tar -xzof "$archive" -C "$work" "$@" || fail 'the archive could not be unpacked'

@@ -6,6 +6,7 @@ set -u
 umask 022
 root=$1 name=$2 links=$3 backup=$4
 shift 4
+## `work` names a temporary folder in both places, where links are prepared. A failure prints "@! REASON" for archive.ts.
 work=.etcd-wizard.$$
 # shellcheck disable=SC2115 # `work` is never empty.
 fail() { printf '%s\n' "@! $1" >&2; rm -rf -- "$root/$work" "$links/$work"; exit 70; }

@@ -35,6 +35,7 @@ export async function sendArchive(
     timeoutMs: SEND_TIMEOUT_MS,
     step: t`upload the archive`,
     ...describeFailure(version),
+    // The script prints "@got BYTES" every second. Returning true keeps such a line out of the log.
     isProgress: (line) => {
       const receivedBytes = Number(/^@got (\d+)$/.exec(line)?.[1] ?? Number.NaN);
       if (Number.isNaN(receivedBytes)) return false;
@@ -48,6 +49,7 @@ export async function sendArchive(
   });
 }
 
+/** Activates an unpacked version. `replace` lists the existing programs in the PATH that its links may replace. */
 export const switchPrograms = (
   context: ApplyContext,
   { host, version, replace }: ActionOf<'switch-etcd'>,

@@ -1,5 +1,5 @@
 /**
- * CA actions on the controller (this computer): own CAs, the certificate of an external CA, client certificates. An
+ * CA actions on the controller (this computer): self-signed CAs, the certificate of an external CA, client certificates. An
  * "anchor" names one of the two CAs, client or peer. `context.touched` collects the hosts that the run has changed.
  */
 
@@ -14,6 +14,7 @@ import type { ApplyContext } from '../options.ts';
 import { CONTROLLER } from './context.ts';
 
 export function getCaName({ name, ca }: Profile, anchor: Anchor): string {
+  // One CA signs both the client and the peer certificates.
   if (ca.peers === 'same') return `${name} etcd CA`;
   return `${name} etcd ${anchor === 'peer' ? 'peer CA' : 'client CA'}`;
 }
@@ -22,7 +23,7 @@ export function getCaName({ name, ca }: Profile, anchor: Anchor): string {
 export async function mintAuthorities(context: ApplyContext, action: ActionOf<'mint-ca'>): Promise<void> {
   const { encryptKey, isEncryptedKey } = await import('../../pki/private-key.ts');
   const existingKeys = await Promise.all((['client', 'peer'] as const).map((anchor) => context.state.cas.key(anchor)));
-  // A run that was interrupted between two CAs must continue with the same choice.
+  // A run that was interrupted between two CAs must not leave one key encrypted and the other unencrypted.
   if (context.newCaPassphrase === undefined && existingKeys.some((key) => key !== undefined && isEncryptedKey(key))) {
     throw new WizardError('usage', t`The new CA’s key would have no passphrase, but the other CA’s key has one.`, {
       next: [
@@ -58,7 +59,7 @@ export async function adoptAuthority(context: ApplyContext, action: ActionOf<'ad
   }
 }
 
-/** Sets up one prerequisite for using the external CA. */
+/** Creates or extends one role or login at the external CA. */
 export async function provideAccess(context: ApplyContext, { id }: ActionOf<'ca-access'>): Promise<void> {
   context.touched.add(CONTROLLER);
   await context.source.access?.apply(id);

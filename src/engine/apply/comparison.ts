@@ -23,7 +23,7 @@ import type { ApplyContext } from '../options.ts';
 import { createDifferenceError } from '../verify/same-data.ts';
 import { getTransport } from './context.ts';
 
-/** By the name of each member that is about to be started. */
+/** The state that each member must come back with after its start, by member name. */
 export type Baselines = ReadonlyMap<string, Baseline>;
 
 /** etcd transfers its leadership and closes its database. The unit allows a minute for that. */
@@ -39,6 +39,7 @@ export async function readBaselines(
   getTarget: () => Promise<ClusterTarget>,
 ): Promise<Baselines> {
   if (hosts.length === 0) return new Map();
+  // A new or restored cluster has no earlier state to keep.
   if (plan.state === 'new' || isRestore(operation)) {
     await forgetBeforeRestart(state);
     return new Map();
@@ -53,7 +54,8 @@ export async function readBaselines(
 
 /**
  * Compares each member as soon as it answers: one that has left the cluster would keep the wait for the quorum going for minutes.
- * @returns what to call after each poll of the members' connections; it throws WizardError `proof` on a difference
+ * @returns what to call after each poll of the members' connections; it throws WizardError `proof` (a failed
+ *   verification) on a difference
  */
 export function watchReturn(context: ApplyContext, baselines: Baselines): (links: readonly Link[]) => Promise<void> {
   const uncompared = new Map([...baselines].filter(([, { clusterId }]) => clusterId !== undefined));
@@ -65,6 +67,7 @@ export function watchReturn(context: ApplyContext, baselines: Baselines): (links
       if (before === undefined || after === undefined) continue;
       const differences = listDifferences(before, after);
       if (differences.length > 0) throw await rejectMember(context, name, differences, [...baselines.keys()]);
+      // The revision comes from a quorum read, so a member without a quorum is compared again at the next poll.
       if (!after.hasQuorum) continue;
       uncompared.delete(name);
       if (uncompared.size === 0) await forgetBeforeRestart(context.state);

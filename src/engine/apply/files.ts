@@ -67,9 +67,11 @@ export async function putFiles(context: ApplyContext, action: FilesAction): Prom
     }
   };
   const layout = getLayout(context.profile, { name: action.host, init: action.init });
+  // The change `mode` corrects only permissions or owner, and leaves the content as it is.
   const writtenFiles = action.files.filter((file) => file.change !== 'mode');
   const toRemoteFile = (file: FileChange): RemoteFile => ({
-    // The kubelet would start the manifest at once, so it waits beside that folder until the member is started.
+    // The kubelet would start the manifest at once, so it is written outside the kubelet's folder (`waitingFile`)
+    // until the member is started.
     path: file.path === layout.confFile ? (layout.waitingFile ?? file.path) : file.path,
     content: renderContent(file.content),
     mode: file.mode,
@@ -102,15 +104,20 @@ export async function putFiles(context: ApplyContext, action: FilesAction): Prom
   if (Object.keys(imported).length > 0) await context.state.saveIssued(imported);
   // New trusted CAs are recorded first, too: the member reads them only at its next start, which an interruption may
   // prevent.
-  if (writtenFiles.some(({ content, change, reason }) => isTrust(content) && change === 'replace' && reason))
-    await context.state.saveUnreadTrust(action.host, true);
+  const replacesTrust = writtenFiles.some(
+    ({ content, change, reason }) => isTrust(content) && change === 'replace' && reason,
+  );
+  if (replacesTrust) await context.state.saveUnreadTrust(action.host, true);
   // The member is stopped as late as possible, when everything is signed and ready to be sent.
   if (action.whileStopped)
     await context.service.stop(transport, { timeoutMs: STOP_TIMEOUT_MS, signal: context.signal });
-  if (bundle.folders.length + bundle.files.length + bundle.versioned.length > 0 || action.enable) {
+  const hasWrites = bundle.folders.length + bundle.files.length + bundle.versioned.length > 0;
+  // The bundle's `after` script enables the service, so even an empty bundle is sent for that.
+  if (hasWrites || action.enable) {
     await putBundle(transport, bundle, { privileged: context.embedded === undefined, signal: context.signal });
   }
   await correctModes(context, action);
+  // The CSRs of the imported certificates are no longer open.
   await context.state.requests.archive(Object.keys(imported), context);
   // The peer certificate and key stay in memory, to verify the peer port. That key is never stored on this computer.
   for (const { spec, certificatePem: certPem, keyPem } of issued) {
@@ -132,7 +139,7 @@ async function renderRevocations({ profile }: ApplyContext, { files }: FilesActi
   return writeCrl(`${profile.name} revoked certificates`, revoked);
 }
 
-/** Records of certificates from an external CA, with the checkkeyChecksums of their pending keys. */
+/** Records of certificates from an external CA, with the checksums of the keys that were created for their CSRs. */
 function listImported(files: readonly FileChange[]): ControllerState['issued'] {
   const keyChecksums = new Map(
     files.flatMap(({ content }) => (content.kind === 'pending-key' ? [[content.leaf, content.sha256] as const] : [])),

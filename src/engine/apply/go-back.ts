@@ -83,8 +83,9 @@ async function listFailed(context: ApplyContext, actions: readonly StartAction[]
 }
 
 function explainObstacle(context: ApplyContext, { kind, host }: StartAction, obstacle: Obstacle, error: WizardError) {
-  // A cluster that was stopped has no working state to return to.
+  // A `start`, unlike a `restart`, begins with a stopped member, which has no working state to return to.
   if (kind === 'start') return error;
+  // If the run wrote no file, the cause is probably in a unit or manifest that was changed on the host.
   const advice = obstacle === 'nothing-written' ? adviseOnDefinition(context, host) : [];
   return addOutcome(error, describeObstacle(obstacle), [...error.next, ...advice]);
 }

@@ -44,6 +44,7 @@ export const moveAside = (context: ApplyContext, { host, from, to }: ActionOf<'m
     step: t`move aside`,
     what: t`${from} could not be moved to ${to}`,
     explain: (output) => {
+      // If space is short, the script prints "@! FREE NEEDED".
       const [, free, needed] = /^@! (\d+) (\d+)$/m.exec(output) ?? [];
       return free && t`It needs ${needed} KiB, but the destination has ${free} KiB free. It was not moved.`;
     },
@@ -64,6 +65,7 @@ export function runFix(
   const what = t`this step failed: ${title}`;
   if (removes) return removePackages(context, { host, commands, ...removes }, what);
   if (writes) return writeTexts(context, host, writes);
+  // `owners.stop` has commands that run first. The script ends if one of them fails.
   if (owners)
     return runScript(context, host, [...owners.stop.map((line) => `${line} || exit`), REPAIR_OWNERS].join('\n'), {
       args: owners.folders.flatMap(({ scope, path }) => [scope, path]),
@@ -104,7 +106,7 @@ export async function measureDisk(context: ApplyContext, action: ActionOf<'measu
     present: parseTiming(extraArgs['heartbeat-interval'], extraArgs['election-timeout']),
   });
   if (lines.length === 0) return;
-  const slow = listSlowDisks(measured).map(([name]) => name);
-  const brief = t`Slow disk on ${formatSome(slow.toSorted())}; an SSD would help.`;
+  const slowHosts = listSlowDisks(measured).map(([name]) => name);
+  const brief = t`Slow disk on ${formatSome(slowHosts.toSorted())}; an SSD would help.`;
   context.emit({ type: 'note', text: lines.join('\n'), brief });
 }

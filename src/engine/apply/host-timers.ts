@@ -39,8 +39,8 @@ interface Setup {
 
 export async function setUpTimer(
   context: ApplyContext,
-  { folder, result, unit }: HostTimer,
-  { host, files, start }: HostTimerFiles & { host: string },
+  { folder, result: resultFile, unit }: HostTimer,
+  { host, files, start: startCommands }: HostTimerFiles & { host: string },
   { folderMode, secretFolder, secrets, script, step, what, next }: Setup,
 ): Promise<void> {
   const folders = [
@@ -49,9 +49,9 @@ export async function setUpTimer(
     ...(secretFolder ? [{ path: secretFolder, mode: 0o700, ...ROOT }] : []),
   ];
   const timerFiles = files.map(({ path, text, mode }) => ({ path, content: Buffer.from(text), mode, ...ROOT }));
-  // The result of an earlier run is emptied. If the first run writes no new one, the next plan sets the timer up again.
+  // The job's result file is emptied. If the test run below writes no new result, the next plan sets the timer up again.
   // The file gets the folder's mode without the execute bits.
-  const emptyResult = { path: result, content: Buffer.alloc(0), mode: folderMode & 0o666, ...ROOT };
+  const emptyResult = { path: resultFile, content: Buffer.alloc(0), mode: folderMode & 0o666, ...ROOT };
   context.touched.add(host);
   await putBundle(
     getTransport(context, host),
@@ -59,11 +59,11 @@ export async function setUpTimer(
     { privileged: true, signal: context.signal },
   );
   // A start through systemd shows that the script can run within the unit's sandbox. The script exits without doing its
-  // work then, because this run holds the host's lock.
+  // work then, because the wizard holds the host's lock.
   const trialStart = `{ systemctl start ${unit} 2>/dev/null || {
   printf '%s\\n' "systemd cannot start it (status $(systemctl show -p ExecMainStatus --value ${unit})): journalctl -u ${unit}"; exit 1; }; }`;
-  const usesSystemd = start.some((command) => command.startsWith('systemctl'));
-  const steps = [...start, `"$1"/${script}`, ...(usesSystemd ? [trialStart] : [])];
+  const usesSystemd = startCommands.some((command) => command.startsWith('systemctl'));
+  const steps = [...startCommands, `"$1"/${script}`, ...(usesSystemd ? [trialStart] : [])];
   await runScript(context, host, steps.join(' && '), {
     args: [folder],
     timeoutMs: 5 * 60_000,

@@ -45,7 +45,7 @@ export async function changeThroughApi(
     const details = { host, step, why: `${thrown.message}.`, cause: thrown };
     if (!(thrown instanceof UnknownOutcomeError))
       throw new WizardError(code, refused, { ...details, next: [t`To try it manually:`, ...commands] });
-    // Manual commands would repeat the change blindly; the same run reads the state first.
+    // Manual commands would repeat the change blindly; running the wizard's command again reads the state first.
     const next = [
       t`Check the cluster, then run the command again to resume from the current state:`,
       `etcd-wizard health ${profileArg}`,
@@ -78,6 +78,7 @@ export const changeMembership = (
     async (client) => change(client, (await client.members()).members),
   );
 
+/** Gives a member new peer URLs in the cluster's member list. */
 export const updateMember = (context: ApplyContext, action: ActionOf<'member-update'>): Promise<void> =>
   changeMembership(
     context,

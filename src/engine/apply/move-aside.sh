@@ -1,5 +1,6 @@
 ## Moves $1 to $2, and never deletes or overwrites anything. Of a mount point only the contents are moved.
-## Both parent folders may belong to other accounts, so the script enters each with `enter` and keeps the target open as descriptor 4.
+## Both parent folders may belong to other accounts, so the script enters each with `enter` (enter.sh), which follows no
+## symlink of theirs. It keeps the target folder open as descriptor 4.
 ## If space is short, it prints "@! FREE NEEDED" in KiB.
 set -eu
 fail() { printf '%s\n' "$1" >&2; exit 1; }
@@ -17,6 +18,7 @@ if [ "$(stat -c %d "$from")" != "$device" ]; then
   needed=$(du -sk "$from" | cut -f 1)
   [ "${free:-0}" -gt "$needed" ] || fail "@! $free $needed"
 fi
+## `mounted PATH` succeeds for a mount point. It accepts only a folder, for this reason:
 # Files of an overlay may have another device than their folder and are mounted nowhere.
 mounted() { [ -d "$1" ] && [ ! -h "$1" ] && [ "$(stat -c %d "$1")" != "$(stat -c %d .)" ]; }
 ## The usual case ends here. For a mount point, `fresh` (enter.sh) creates and enters the target folder, and the entries
@@ -26,6 +28,7 @@ enter "${2%/*}"
 fresh "$to"
 exec 4<.
 enter "$1"
+## lost+found and .etcd-wizard.disk, the wizard's marker file of a data disk, belong to the disk and stay on it.
 for entry in ./* ./.[!.]*; do
   case $entry in ./lost+found | ./.etcd-wizard.disk) continue ;; esac
   [ ! -e "$entry" ] && [ ! -h "$entry" ] || mv "$entry" /proc/self/fd/4/

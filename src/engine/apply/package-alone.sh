@@ -2,8 +2,8 @@
 ## `relayed COMMAND` runs a command and returns its status. It keeps reading the output even if that can no longer be passed on.
 ## `listened TEXT` prints a line, and fails if the connection is gone. So the current step is finished, and no new one begins.
 ## `again` is set if the first argument is --reinstall.
-## With apt and dnf, the next run waits for this one (flock). Otherwise this run's unmasking could let the package's default member
-## start.
+## With apt and dnf, the next run waits for this one (flock). Otherwise this script could unmask etcd.service (see package-hold.sh)
+## during the next installation, and the package would start its default member.
 set -u
 LC_ALL=C; export LC_ALL
 trap '' HUP INT TERM

@@ -4,6 +4,7 @@
 
 ## From package-alone.sh: `again` is set for a reinstallation, `relayed` runs a command, and `listened` prints a line or
 ## fails if the connection is gone.
+## `apk fix` reinstalls a package.
 verb='add --upgrade'
 [ -z "$again" ] || verb=fix
 add() { relayed apk $verb --wait 300 "$@"; }

@@ -1,9 +1,10 @@
-## Installs the packages in the arguments. If the lists lack one, they are fetched first; one broken source does not keep the others
-## from being used.
+## Installs the packages in the arguments. After a failure it updates the package lists and tries once more, even if the update of
+## one source fails.
 . ./package-apt.sh
 ## package.ts fills in whether the packages are etcd's own. From the included scripts: `again` is --reinstall or empty,
 ## `patiently` waits for apt's locks, and `listened` prints a line or fails if the connection is gone.
 is_etcd=@IS_ETCD@
+## Keeps etcd's package from starting its default member. Descriptor 9, further down, is the lock from package-apt.sh.
 . ./package-hold.sh
 install() {
   apt --no-install-recommends install $again -- "$@" || return

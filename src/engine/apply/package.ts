@@ -113,7 +113,7 @@ export function installPackage(context: ApplyContext, action: ActionOf<'install-
   const { manager = 'apt', packages, reinstalls } = action;
   const job: PackageJob = { ...action, manager, packages: [...(reinstalls ? ['--reinstall'] : []), ...packages] };
   const what = t`etcd could not be installed`;
-  // In a running cluster, another source of etcd would be an upgrade.
+  // If the hosts are offline, a release archive is offered instead. In an existing cluster that would be an upgrade.
   const offersArchive = context.plan.state === 'new';
   const script = getInstaller(manager, { isEtcd: true });
   return runManager(context, job, { script, what, reasons: MISSING_ETCD, offersArchive });

@@ -4,6 +4,7 @@ import type { ActionOf } from '../../plan/types.ts';
 import { getRuntime } from '../../runtimes/index.ts';
 import type { Layout } from '../../runtimes/layout.ts';
 
+/** @param layout the member's paths and service on this host. Its runtime (systemd, OpenRC, static pod) supplies the script */
 export function buildPostWriteScript(
   layout: Layout,
   { enable, files, relabel }: ActionOf<'files'>,

@@ -27,19 +27,19 @@ export async function forceRaftSnapshot(
     return (await getTransport(context, name).exec(script, options)).stdout.toString();
   };
   const logsWithV2Requests = await Promise.all(
-    members.map(({ name, log }) => runOnHost(name, 'grep -l QGET "$1"/*.wal', log)),
+    members.map(({ name, log: walFolder }) => runOnHost(name, 'grep -l QGET "$1"/*.wal', walFolder)),
   );
   const affected = members.filter((_, index) => logsWithV2Requests[index] !== '');
   if (affected.length === 0) return;
 
   const listSnapshots = () =>
-    Promise.all(affected.map(({ name, snapshots }) => runOnHost(name, 'ls "$1"/*.snap', snapshots)));
+    Promise.all(affected.map(({ name, snapshots: snapFolder }) => runOnHost(name, 'ls "$1"/*.snap', snapFolder)));
   const snapshotsBefore = await listSnapshots();
   const count = Number(profile.etcd.extraArgs['snapshot-count']) || DEFAULT_SNAPSHOT_COUNT;
   const target = await getHealthTarget(context);
   // Deleting a key that does not exist goes through the log, and leaves the revision as it is.
   const key = `etcd-wizard/${randomUUID()}`;
-  // One batch more than the count, as a margin.
+  // The limit is at least etcd's default count, plus one batch as a margin.
   const maxRequests = Math.max(count, DEFAULT_SNAPSHOT_COUNT) + REQUESTS_PER_CHECK;
   for (let sent = 0; sent <= maxRequests; sent += REQUESTS_PER_CHECK) {
     emit({ type: 'waiting', host, reason: t`${sent} of at most ${count} empty requests sent` });
@@ -51,6 +51,7 @@ export async function forceRaftSnapshot(
       },
       { signal },
     );
+    // Done once the list of snapshot files has changed on every affected member.
     if ((await listSnapshots()).every((files, index) => files !== snapshotsBefore[index])) return;
   }
   throw new WizardError('proof', t`The members did not write a Raft snapshot.`, { why: t`No member was upgraded.` });

@@ -1,5 +1,8 @@
-## Gives folders to the user etcd. Arguments: pairs of a scope (see OwnedFolder) and a path. What does not exist is skipped.
-## No link is followed: `enter` checks the way to a folder, and chown -hR changes the links in it themselves.
+## Makes the user etcd the owner of folders. Arguments: pairs of a scope (explained above the main loop) and a path. A folder that does
+## not exist is skipped. The script runs as root, so it must not follow a symlink that another account has planted:
+## - `enter FOLDER` (enter.sh) changes to a folder, and fails at a symlink of another account on the way.
+## - `enter_own NAME` (enter.sh) changes to a subfolder, and fails if that is a symlink or does not belong to root.
+## - chown -h changes a symlink itself, not its target.
 set -u
 LC_ALL=C; export LC_ALL
 fail() { printf '%s\n' "$1" >&2; exit 1; }
@@ -20,11 +23,13 @@ give_versions() {
   ) || exit 1
   take_links
 }
+## Makes root the owner of the expected symlinks: .current -> .versions/NAME, and FILE -> .current/FILE.
 # Only the links that lead where the wizard's own do. Another account may have pointed one at any file.
 take_links() {
   for link in .current *; do
     [ -h "./$link" ] || continue
     case $link:$(readlink "./$link") in
+      ## Skips a target that is nested or begins with a dot, such as "..". The next pattern would accept those.
       .current:.versions/*/* | .current:.versions/.*) ;;
       .current:.versions/?* | "$link:.current/$link") chown -h root:root "./$link" || exit 1 ;;
     esac
@@ -41,6 +46,8 @@ while [ $# -gt 0 ]; do
     contents) give_contents "$path" ;;
     versions) give_versions "$path" ;;
     data)
+      ## A restore keeps the old data in PATH.before-TIMESTAMP. If the user etcd had another numeric user ID before, these
+      ## copies still belong to that ID, which a new account may get.
       # What a restore left beside it. The next account with the former ID could read it.
       for earlier in "$path".before-[0-9]*Z; do
         [ ! -d "$earlier" ] || [ -h "$earlier" ] || give_contents "$earlier"

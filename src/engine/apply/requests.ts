@@ -14,8 +14,8 @@ import type { ApplyContext } from '../options.ts';
 import { CONTROLLER, getTransport } from './context.ts';
 
 /**
- * Keys are written first, only where they will be used. If the run is interrupted before the requests are saved, the next one replaces
- * the keys.
+ * Creates a key and a CSR for each of the `leaves` (leaf certificates). Keys are written first, only where they
+ * will be used. If the run is interrupted before the requests are saved, the next one replaces the keys.
  */
 export async function makeRequests(
   context: ApplyContext,
@@ -45,6 +45,7 @@ export async function makeRequests(
       { privileged: true, signal: context.signal },
     );
   }
+  // Each CSR is stored with the commands that continue the run once it is signed.
   const { stamp, profileArg, operation, afterSigning } = context;
   await context.state.requests.save(csrs, {
     stamp,

@@ -41,6 +41,7 @@ export async function runScript(
     next?: string[];
   },
 ): Promise<void> {
+  // From here on the host counts as changed, even if the script fails.
   context.touched.add(host);
   const result = await getTransport(context, host).exec(script, {
     args,
@@ -60,7 +61,7 @@ export async function runScript(
   if (result.code === 0) return;
   context.emit({ type: 'log', host, stream: 'stderr', line: t`(exit status ${result.code})` });
   const output = `${result.stdout.toString('utf8')}\n${result.stderr.toString('utf8')}`;
-  // Lines that begin with @ are the script's own messages.
+  // Lines that begin with @ are meant for `explain` and `isProgress`, not for the user.
   const lines = [...splitLines(result.stdout), ...splitLines(result.stderr)];
   const evidence = lines.filter((line) => !line.startsWith('@')).slice(-EVIDENCE_LINES);
   const explained = explain?.(output);

@@ -42,15 +42,15 @@ const SENDS_AT_ONCE = 6;
 export async function applyPlan(context: ApplyContext): Promise<void> {
   const { actions } = context.plan;
   for (const action of actions.filter(({ host }) => host === 'controller'))
-    if (!isStart(action)) await prepare(context, action);
+    if (!isStart(action)) await applyStep(context, action);
 
   // Asks for a passphrase and detects an unusable key before any host is changed.
   if (actions.some((action) => action.kind === 'files' && needsCa(action))) await context.authority();
 
   // Archives are sent first, so that a failure occurs before any restart. Only a few go at once, since this computer
   // sends each in full.
-  const sending = actions.filter((action) => action.kind === 'send-archive');
-  await forEachHost(sending, (action) => prepare(context, action), SENDS_AT_ONCE);
+  const archiveUploads = actions.filter((action) => action.kind === 'send-archive');
+  await forEachHost(archiveUploads, (action) => applyStep(context, action), SENDS_AT_ONCE);
 
   for (const [round, roundActions] of listRounds(actions)) {
     await context.operation.beforeRound?.(context, round);
@@ -60,14 +60,16 @@ export async function applyPlan(context: ApplyContext): Promise<void> {
 
 /** Applies the actions of one round on the hosts. Archives are there already. */
 async function applyRound(context: ApplyContext, all: readonly Action[]): Promise<void> {
+  // On hosts named with --take-over, another etcd is stopped and its data moved aside first.
   const takeOvers = all.filter(isTakeOver(context));
-  await takeOverHosts(context, takeOvers, (action) => prepare(context, action));
+  await takeOverHosts(context, takeOvers, (action) => applyStep(context, action));
   const actions = all.filter((action) => !takeOvers.some(({ id }) => id === action.id));
   const turns = listTurns(actions);
   // The plan could not detect a quorum if the client certificate was missing or expired, so the members are asked again.
   const restartsRunningMember = actions.some((action) => action.kind === 'restart' && action.wasRunning);
   const isServing = context.plan.state === 'running' || (restartsRunningMember && (await hasQuorum(context)));
   const isFirstRound = actions.every((action) => getRound(action) === 1);
+  // Later rounds build on the members that the first round has started, so they keep the quorum, too.
   if (!isServing && isFirstRound) await applyAllAtOnce(context, turns);
   else await applyOneByOne(context, turns);
 }
@@ -78,8 +80,8 @@ async function prepareHost(context: ApplyContext, turn: Turn): Promise<void> {
   const steps = turn.steps.filter(({ kind }) => kind !== 'send-archive');
   // The files are written while the disk is measured. Unlike an installation, a few small files do not disturb the measurement.
   const isInFinalBatch = ({ kind }: Action) => kind === 'files' || kind === 'measure-disk';
-  for (const action of steps) if (!isInFinalBatch(action)) await prepare(context, action);
-  await forEachHost(steps.filter(isInFinalBatch), (action) => prepare(context, action));
+  for (const action of steps) if (!isInFinalBatch(action)) await applyStep(context, action);
+  await forEachHost(steps.filter(isInFinalBatch), (action) => applyStep(context, action));
 }
 
 const listStarts = (turns: readonly Turn[]): StartAction[] => turns.flatMap(({ start }) => start ?? []);
@@ -109,6 +111,7 @@ async function applyAllAtOnce(context: ApplyContext, turns: readonly Turn[]): Pr
 /** Hosts without a start come first. To keep the quorum, the others follow one by one, with health checks in between. */
 async function applyOneByOne(context: ApplyContext, turns: readonly Turn[]): Promise<void> {
   const turnsWithoutStart = turns.filter(({ start }) => start === undefined);
+  // A gradual operation changes even these hosts one at a time, so that wrong certificates break only one member.
   if (context.operation.isGradual) {
     const servingMembers = await listServingMembers(context);
     for (const turn of turnsWithoutStart) {
@@ -128,6 +131,7 @@ async function applyOneByOne(context: ApplyContext, turns: readonly Turn[]): Pro
       ...laterHosts.filter((name) => context.plan.down?.includes(name)),
       ...listLaterJoins(context, start),
     ];
+    // Called with `start`, and once more with a changed action if the member goes back to its previous settings.
     const startOnce = ([action = start]: readonly StartAction[]) =>
       startMember(context, action, baselines, membersStillDown);
     await perform(context, start, () => startOrGoBack(context, [start], startOnce));
@@ -165,7 +169,7 @@ const STEPS: Partial<Steps> = {
 };
 
 /** Applies any action but a start, with the step for its kind: the operation's own, a job's, or else one of `STEPS`. */
-const prepare = (context: ApplyContext, action: Preparation): Promise<void> =>
+const applyStep = (context: ApplyContext, action: Preparation): Promise<void> =>
   perform(context, action, async () => {
     const providers = [context.operation, ...(context.jobs ?? []), { steps: STEPS }];
     const step = providers.map(({ steps }) => steps?.[action.kind]).find(Boolean);

@@ -27,6 +27,7 @@ export function createServiceControl(
   findManager: (transport: Transport) => ServiceManager,
   onState: (host: string, state: string) => void,
 ): ServiceControl {
+  /** Runs a short command, and returns its output lines. */
   const read = async (transport: Transport, { script, args, label }: Command, privileged = true): Promise<string[]> =>
     splitLines((await transport.exec(script, { args, privileged, timeoutMs: 15_000, label })).stdout);
   /** Runs a command as root, and reports each new output line that matches `progress`. */
@@ -79,6 +80,7 @@ export function createServiceControl(
 
   const control: ServiceControl = {
     async start(transport, options) {
+      // `progress` matches the command's progress lines, and `reasons` explains its exit codes.
       const { name, start, progress, reasons } = findManager(transport);
       const startEnded = new AbortController();
       // A start command that prints no progress of its own is accompanied by polls of the state.
@@ -99,7 +101,7 @@ export function createServiceControl(
       }
     },
     announceStart(transport) {
-      // The verb and the timeout change only the arguments.
+      // Only the script is needed, and it is the same for any verb and timeout.
       const { script } = findManager(transport).start('start', '0');
       transport.announce?.([{ script }]);
     },

@@ -47,15 +47,15 @@ export async function startTogether(
   perform: Perform,
   baselines: Baselines,
 ): Promise<void> {
-  const failed = new AbortController();
-  const signal = AbortSignal.any([context.signal, failed.signal]);
+  const firstFailure = new AbortController();
+  const signal = AbortSignal.any([context.signal, firstFailure.signal]);
   const results = await Promise.allSettled(
     actions.map((action) =>
       perform(context, action, () =>
         startService(context, action, signal).catch((cause: unknown) => {
-          if (failed.signal.aborted && !context.signal.aborted)
+          if (firstFailure.signal.aborted && !context.signal.aborted)
             throw new WizardError('interrupted', t`stopped waiting: another member failed`, { cause });
-          failed.abort();
+          firstFailure.abort();
           throw cause;
         }),
       ),
@@ -86,17 +86,17 @@ export async function startPrepared(
 
 /**
  * Starts or restarts one member and waits until the whole cluster is healthy.
- * @param excused members that are down until a later step
+ * @param membersStillDown members that are down until a later step
  */
 export async function startMember(
   context: ApplyContext,
   action: StartAction,
   baselines: Baselines,
-  excused: readonly string[] = [],
+  membersStillDown: readonly string[] = [],
 ): Promise<void> {
   const health = await explainFailure(context, async () => {
     await startService(context, action, context.signal);
-    return await waitForHealth(context, baselines, excused, watchPort(action.host));
+    return await waitForHealth(context, baselines, membersStillDown, watchPort(action.host));
   });
   assertVersions(context, [action], health);
 }
@@ -108,8 +108,8 @@ export async function startMember(
 function watchPort(host: string): (links: readonly Link[]) => void {
   const deadline = performance.now() + LISTEN_TIMEOUT_MS;
   return (links) => {
-    const { last } = links.find(({ endpoint }) => endpoint.name === host) ?? {};
-    if (last?.failure !== 'refused' || performance.now() < deadline) return;
+    const { last: lastSample } = links.find(({ endpoint }) => endpoint.name === host) ?? {};
+    if (lastSample?.failure !== 'refused' || performance.now() < deadline) return;
     throw new WizardError('start', t`${host}: etcd did not start.`, {
       host,
       step: 'start',
@@ -127,9 +127,9 @@ function assertVersions({ plan }: ApplyContext, actions: readonly StartAction[],
     const running = members.find(({ name }) => name === host)?.sample.version;
     if (version === undefined || running === undefined) continue;
     const difference = compareVersions(running, version);
-    const installation = plan.actions.find((action) => action.host === host && action.kind === 'install-package');
+    const packageInstall = plan.actions.find((action) => action.host === host && action.kind === 'install-package');
     // The package repositories may have got a later version since the plan was made.
-    if (difference === 0 || (installation && difference > 0)) continue;
+    if (difference === 0 || (packageInstall && difference > 0)) continue;
     throw new WizardError('install', t`${host} runs etcd ${running}, not ${version}.`, {
       host,
       step: 'upgrade',
@@ -137,7 +137,7 @@ function assertVersions({ plan }: ApplyContext, actions: readonly StartAction[],
       next: [
         t`Check which etcd is installed on the host and where it came from:`,
         'command -v etcd; etcd --version',
-        ...(installation?.commands.slice(-1) ?? []),
+        ...(packageInstall?.commands.slice(-1) ?? []),
       ],
     });
   }
@@ -180,7 +180,7 @@ export async function assertQuorumWithout(context: ApplyContext, host: string): 
     ).length;
     const quorumSize = getQuorum(health.total);
     // With one or two members every restart interrupts the quorum, which the plan has announced.
-    const isOutageUnavoidable = health.total - quorumSize === 0 && otherServing === health.total - 1;
+    const isOutageUnavoidable = quorumSize === health.total && otherServing === health.total - 1;
     if (otherServing >= quorumSize || isOutageUnavoidable) return;
     if (performance.now() > deadline)
       throw new WizardError('quorum', t`${host} cannot be restarted now: the cluster would lose quorum.`, {
@@ -232,12 +232,12 @@ export const waitForMembers = (context: ApplyContext, baselines: Baselines): Pro
 async function waitForHealth(
   context: ApplyContext,
   baselines: Baselines,
-  excused: readonly string[] = [],
+  membersStillDown: readonly string[] = [],
   assertRunning?: (links: readonly Link[]) => void,
 ): Promise<ClusterHealth> {
   const { signal, emit } = context;
   const target = await getHealthTarget(context);
-  const members = target.members.filter(({ name }) => !excused.includes(name));
+  const members = target.members.filter(({ name }) => !membersStillDown.includes(name));
   const assertSame = watchReturn(context, baselines);
   const inspect = (links: readonly Link[]) => {
     assertRunning?.(links);
@@ -246,7 +246,7 @@ async function waitForHealth(
   return await waitForQuorum({ ...target, members }, { signal, timeoutMs: START_TIMEOUT_MS, emit, inspect });
 }
 
-/** The members that take part in the run. */
+/** The members that take part in the run, with the credentials and connections that a health check needs. */
 export async function getHealthTarget(context: ApplyContext) {
   const target = await getWholeTarget(context);
   return { ...target, members: target.members.filter(({ name }) => !context.plan.skipped?.hosts.includes(name)) };

@@ -24,6 +24,7 @@ export const isTakeOver =
   (action: Action): action is TakeOver =>
     (action.kind === 'stop-foreign' || action.kind === 'move-aside') && takeOver.includes(action.host);
 
+/** A script that succeeds if the service $1 starts at boot. */
 const IS_ENABLED = `${STARTS_AT_BOOT}starts_at_boot "$1"`;
 
 /** @param run performs and reports one action @throws WizardError of the failed check or action */
@@ -32,14 +33,14 @@ export async function takeOverHosts(
   actions: readonly TakeOver[],
   run: (action: TakeOver) => Promise<void>,
 ): Promise<void> {
-  const enabledServices = await checkAll(context, actions);
+  const enabledStopIds = await checkAll(context, actions);
   const begunActions: TakeOver[] = [];
   for (const action of actions) {
     begunActions.push(action);
     try {
       await run(action);
     } catch (thrown) {
-      throw await rollBack(context, begunActions, enabledServices, asWizardError(thrown));
+      throw await rollBack(context, begunActions, enabledStopIds, asWizardError(thrown));
     }
   }
 }
@@ -50,14 +51,14 @@ export async function takeOverHosts(
  * @throws WizardError `remote` if data cannot be moved
  */
 async function checkAll(context: ApplyContext, actions: readonly TakeOver[]): Promise<ReadonlySet<string>> {
-  const enabledServices = new Set<string>();
+  const enabledStopIds = new Set<string>();
   for (const action of actions) {
     const { host, id } = action;
     const [script, ...args] =
       action.kind === 'move-aside' ? [CHECK_MOVE, action.from, action.to] : [IS_ENABLED, action.service];
     const options = { args, privileged: true, timeoutMs: MOVE_MS, signal: context.signal, label: t`check` };
     const { code, stdout } = await getTransport(context, host).exec(script, options);
-    if (action.kind === 'stop-foreign' && code === 0) enabledServices.add(id);
+    if (action.kind === 'stop-foreign' && code === 0) enabledStopIds.add(id);
     if (action.kind === 'move-aside' && code !== 0)
       throw new WizardError(
         'remote',
@@ -69,14 +70,14 @@ async function checkAll(context: ApplyContext, actions: readonly TakeOver[]): Pr
         },
       );
   }
-  return enabledServices;
+  return enabledStopIds;
 }
 
 /** @returns the error, with what became of the stopped etcds */
 async function rollBack(
   context: ApplyContext,
   begunActions: readonly TakeOver[],
-  enabledServices: ReadonlySet<string>,
+  enabledStopIds: ReadonlySet<string>,
   error: WizardError,
 ): Promise<WizardError> {
   // The rollback gets a new signal, because it must also run after an interruption.
@@ -87,7 +88,7 @@ async function rollBack(
   for (const action of begunActions.toReversed()) {
     // Started without its data, etcd would create an empty database and serve clients from that.
     if (action.kind === 'stop-foreign' && strandedData.has(action.host)) continue;
-    await undo(uninterruptibleContext, action, enabledServices.has(action.id)).catch(() => {
+    await undo(uninterruptibleContext, action, enabledStopIds.has(action.id)).catch(() => {
       failedHosts.add(action.host);
       if (action.kind === 'move-aside') strandedData.set(action.host, action.to);
     });

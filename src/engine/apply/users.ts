@@ -17,20 +17,24 @@ export async function setUsers(context: ApplyContext, action: ActionOf<'users'>)
   const { profile, state, operation } = context;
   const wantedUsers = listWantedUsers(profile);
   const change = async (client: EndpointClient) => {
-    const isOn = await client.usesAuth();
+    const isAuthOn = await client.usesAuth();
     // `pauses`: only turn authentication off, and keep the users.
     if (action.pauses) {
-      if (isOn) await changeUsers(client, switchOff());
+      if (isAuthOn) await changeUsers(client, switchOff());
       return;
     }
     const presentUsers = await readUsers(client);
     const listSteps = () => {
       // `allowed.off` lists members that are down or skipped. No user is removed in such a partial run.
       if (wantedUsers)
-        return listUserSteps(wantedUsers, presentUsers, { isOn, removes: operation.allowed.off === undefined });
-      // The profile wants no users. They are undone only if etcd-wizard has set them up.
+        return listUserSteps(wantedUsers, presentUsers, {
+          isOn: isAuthOn,
+          removes: operation.allowed.off === undefined,
+        });
+      // The profile wants no users. Existing ones are removed only if etcd-wizard has set them up.
       return isManaged(presentUsers) ? listStepsBack(presentUsers) : [];
     };
+    // `passwordOf` names the client whose stored password a step needs.
     for (const step of listSteps())
       await changeUsers(client, step, step.passwordOf && (await state.clients.readPassword(step.passwordOf)));
   };

@@ -29,9 +29,9 @@ export async function findNewestRelease(known: string, options: LookupOptions): 
     const patch = Number(newest.split('.')[2]);
     const later = Array.from({ length: LOOKAHEAD }, (_, index) => `${getMinorVersion(known)}.${patch + index + 1}`);
     const published = await Promise.all(later.map((version) => isPublished(version, { ...options, signal })));
-    const found = later[published.lastIndexOf(true)];
-    if (found === undefined) return newest;
-    newest = found;
+    const newestPublished = later[published.lastIndexOf(true)];
+    if (newestPublished === undefined) return newest;
+    newest = newestPublished;
   }
 }
 
@@ -55,6 +55,7 @@ async function isPublished(
 export async function findPreviousRelease(version: string, options: LookupOptions): Promise<string | undefined> {
   const signal = withTimeout(options.signal, TIMEOUT_MS);
   const patch = Number(version.split('.')[2]);
+  // Nearest first. Each is rated for a cluster of one member, so that faults of such clusters count, too.
   const earlier = Array.from({ length: Math.min(LOOKAHEAD, patch) }, (_, index) => patch - index - 1)
     .map((each) => `${getMinorVersion(version)}.${each}`)
     .filter((each) => rateForNewCluster(each, 1).isRecommended);

@@ -37,8 +37,9 @@ export async function readArchive(archive: Buffer, arch: string): Promise<Archiv
   const gunzip = createGunzip({ chunkSize: CHUNK_BYTES });
   const results = await Promise.allSettled([pipeline(Readable.from(archive), gunzip, tar), reading]);
   const failures = results.flatMap((result) => (result.status === 'rejected' ? [result.reason as unknown] : []));
-  const ownError = failures.find((failure) => failure instanceof WizardError);
-  if (ownError !== undefined) throw ownError;
+  // An error of `collectPrograms` also breaks the pipeline, so it is the cause if there are both.
+  const rejection = failures.find((failure) => failure instanceof WizardError);
+  if (rejection !== undefined) throw rejection;
   if (failures.length > 0) throw explainReadError(failures[0]);
   return describeContents(found, arch);
 }

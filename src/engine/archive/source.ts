@@ -49,7 +49,7 @@ export interface ArchiveSource {
   /**
    * Examines the archives for these architectures, and downloads missing ones. Unusable archives become findings.
    * @param needed the hosts of each architecture
-   * @param recorded records of an earlier run; their checksums count like those of the profile
+   * @param recorded the archives that an earlier run used; their checksums count like those of the profile
    * @param isSetup the cluster does not run yet, so another release would do
    * @throws WizardError `interrupted`
    */
@@ -86,9 +86,9 @@ export function createArchiveSource(options: ArchiveSourceOptions): ArchiveSourc
             findings.push(refusePlainHttp(hosts, url));
             continue;
           }
-          const known = examinedArchives.get(arch) ?? (await examineArchive(options, entry, recorded[arch]));
-          examinedArchives.set(arch, known);
-          found[arch] = known.fact;
+          const examined = examinedArchives.get(arch) ?? (await examineArchive(options, entry, recorded[arch]));
+          examinedArchives.set(arch, examined);
+          found[arch] = examined.fact;
         } catch (thrown) {
           // Once an earlier run has recorded an archive, the hosts may have that release, so no other one is offered.
           const canChangeRelease = isSetup && Object.keys(recorded).length === 0;
@@ -98,9 +98,9 @@ export function createArchiveSource(options: ArchiveSourceOptions): ArchiveSourc
       return { found, findings };
     },
     bytes(arch) {
-      const known = examinedArchives.get(arch);
-      if (known === undefined) throw new WizardError('bug', t`The archive for ${arch} was not inspected.`);
-      return known.bytes;
+      const examined = examinedArchives.get(arch);
+      if (examined === undefined) throw new WizardError('bug', t`The archive for ${arch} was not inspected.`);
+      return examined.bytes;
     },
   };
 }
@@ -272,7 +272,7 @@ async function offerPreviousRelease(options: ArchiveSourceOptions, { url }: Arch
   };
 }
 
-/** For a failed download. */
+/** How to download the archive by hand after a failure. `why` is appended to the failure's reason. */
 function adviseOnManualDownload({ environment }: ArchiveSourceOptions, { url = '' }: ArchiveEntry) {
   return {
     why: mentionProxy(environment),

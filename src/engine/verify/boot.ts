@@ -28,7 +28,7 @@ export async function verifyBoot(
     const adoptedService = adopted?.[host]?.service;
     if (adoptedService !== undefined && adoptedService !== layout.serviceName) return;
     const bootServices = listBootServices(profile, layout, jobs);
-    // The facts that were read after the run already show this, and save a round trip.
+    // If the facts that were read after the run show all services as enabled, the host need not be asked again.
     const services = factsAfterRun.find((facts) => facts.host === host)?.services;
     if (services && bootServices.every((name) => services[name]?.enabled)) return;
     const { stdout } = await transport.exec(SCRIPT, {

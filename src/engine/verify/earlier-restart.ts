@@ -1,6 +1,7 @@
 /**
  * Finishes a comparison that an earlier run left open: it restarted members, but ended before it saw them come back
- * with their data. Every plan passes here, through `makePlan`. Such an older record only warns, and never stops a
+ * with their data. Every plan passes here, through `makePlan`. The "record" in this file is the cluster ID and
+ * revision that a run saves before a restart. A difference from an earlier run's record only warns, and never stops a
  * member or fails a run, because the user may have restored a backup since, with etcdctl or from another computer.
  */
 
@@ -41,8 +42,8 @@ export async function withEarlierRestart(options: ConvergeOptions, members: Memb
   if (earlier === undefined) return plan;
   const states = await readStates(options, members, plan.formerPorts);
   const warnings = await warnOfDifference(options, members, earlier, states);
-  if (warnings.length > 0 || states.some(({ hasQuorum }) => hasQuorum))
-    return { ...plan, findings: [...plan.findings, ...warnings] };
+  const isCompared = warnings.length > 0 || states.some(({ hasQuorum }) => hasQuorum);
+  if (isCompared) return { ...plan, findings: [...plan.findings, ...warnings] };
   return { ...plan, uncompared: earlier, findings: [...plan.findings, ...warnOfUncompared(plan, earlier)] };
 }
 

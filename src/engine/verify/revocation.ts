@@ -32,6 +32,7 @@ export async function verifyRevocation(
   if ((await readClientCredentials(profile, state))?.certPem === credentials.certPem) return [];
   const { serial, notAfter } = inspectCertificate(credentials.certPem);
   const isRecorded = (await state.read()).resolved?.revoked?.some((each) => each.serial === serial);
+  // There is nothing to test if the revocation was never saved, or if the certificate has expired anyway.
   if (!isRecorded || notAfter < Date.now()) {
     await state.clients.deleteRevoked();
     return [];
@@ -40,7 +41,8 @@ export async function verifyRevocation(
   const samples = await withLinks({ members: listMembers(profile), credentials, transports }, (links) =>
     sampleLinks(links, signal),
   );
-  // etcd checks the CRL after the handshake, and closes the connection without an alert.
+  // etcd checks the CRL after the handshake, and closes the connection without an alert. So any failure counts as a
+  // rejection.
   const accepting = samples.flatMap(({ endpoint, failedAt }) => (failedAt === undefined ? [endpoint.name] : []));
   if (accepting.length > 0)
     throw new WizardError('proof', t`The revoked certificate is still accepted by ${formatList(accepting)}.`, {
@@ -52,7 +54,7 @@ export async function verifyRevocation(
 }
 
 /**
- * Writes the list into the cluster if it is missing there or was changed.
+ * Writes the list of revoked certificates into an etcd key if it is missing there or was changed.
  * @param isReadOnly the run had nothing to do, and writes only to finish a revocation or a restore
  * @throws WizardError `proof`
  */

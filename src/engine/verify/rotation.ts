@@ -11,7 +11,10 @@ import type { Rotation } from '../../plan/controller-state.ts';
 import { chainsTo } from '../../plan/leaves.ts';
 import type { ConvergeOptions, Operation } from '../options.ts';
 
-/** A renewal restarts no member, and a change of members may leave the others as they are: neither completes a phase. */
+/**
+ * Whether the operation brings every member to the rotation's current phase. A renewal does not, because it restarts no
+ * member. Nor does an operation that does only its own work (`postponesOtherWork`), such as a change of members.
+ */
 export const canCompletePhase = (operation: Operation): boolean =>
   !isRenewal(operation) && !postponesOtherWork(operation);
 
@@ -19,15 +22,17 @@ export const canCompletePhase = (operation: Operation): boolean =>
  * How members must treat the test client certificate in each phase. `trust`: both CAs are trusted, and the old one
  * signs. `certificates`: the new CA signs. `removal`: the old CA is no longer trusted.
  */
-const EXPECTED: Record<Rotation['phase'], { ca: 'new' | 'old'; isAccepted: boolean }> = {
-  trust: { ca: 'new', isAccepted: true },
-  certificates: { ca: 'old', isAccepted: true },
-  removal: { ca: 'old', isAccepted: false },
+const EXPECTED: Record<Rotation['phase'], { ca: 'new' | 'old'; mustAccept: boolean }> = {
+  trust: { ca: 'new', mustAccept: true },
+  certificates: { ca: 'old', mustAccept: true },
+  removal: { ca: 'old', mustAccept: false },
 };
 
 /**
- * Dials every member with the client certificate of the CA that does not sign in this phase. The run itself uses the other one.
- * @throws WizardError `proof` if a member does not treat it as this phase requires
+ * Dials every member with the client certificate of the CA that does not sign in this phase. The run itself
+ * uses a certificate of the signing CA.
+ * @returns lines for the run's summary; none if there is nothing to test
+ * @throws WizardError `proof` (a failed verification) if a member does not treat it as this phase requires
  */
 export async function verifyPhase(
   options: Pick<ConvergeOptions, 'state' | 'profile' | 'signal' | 'profileName' | 'operation'>,
@@ -36,31 +41,33 @@ export async function verifyPhase(
   if (!canCompletePhase(options.operation)) return [];
   const { state, profile, signal, profileName } = options;
   const { rotation } = await state.read();
+  // `probe()` dials nothing: it reads the stored test certificate and its key.
   const credentials = rotation && (await state.clients.probe());
   if (!credentials) return [];
-  const { ca, isAccepted } = EXPECTED[rotation.phase];
+  const { ca, mustAccept } = EXPECTED[rotation.phase];
   const [{ inspectCertificates }, { sampleLinks, withLinks }] = await Promise.all([
     import('../../pki/certificate.ts'),
     import('../../health/wait.ts'),
   ]);
   const subject = t`A client certificate from the ${ca === 'old' ? t`old` : t`new`} CA`;
   const [leaf, ...intermediates] = inspectCertificates(credentials.certPem);
-  const [trusted] = inspectCertificates(credentials.caPem);
-  if (leaf === undefined || trusted === undefined || leaf.notAfter < Date.now()) return [];
-  if (!isAccepted && chainsTo(leaf, trusted, intermediates))
+  const [trustedCa] = inspectCertificates(credentials.caPem);
+  // Members refuse an expired certificate whichever CAs they trust, so it would show nothing.
+  if (leaf === undefined || trustedCa === undefined || leaf.notAfter < Date.now()) return [];
+  if (!mustAccept && chainsTo(leaf, trustedCa, intermediates))
     return [t`${subject} is still accepted: the old CA is signed by the new one.`];
   // `allowed.off` lists the members that are down or skipped.
   const members = listMembers(profile).filter(({ name }) => !options.operation.allowed.off?.includes(name));
   const samples = await withLinks({ members, credentials, transports }, (links) => sampleLinks(links, signal));
-  const unexpectedSamples = samples.filter(({ tls }) => tls !== (isAccepted ? 'verified' : 'refused-by-them'));
+  const unexpectedSamples = samples.filter(({ tls }) => tls !== (mustAccept ? 'verified' : 'refused-by-them'));
   if (unexpectedSamples.length === 0)
-    return [t`${subject} is ${isAccepted ? t`accepted` : t`refused`} by every member.`];
+    return [t`${subject} is ${mustAccept ? t`accepted` : t`refused`} by every member.`];
   const names = unexpectedSamples.map(({ endpoint }) => endpoint.name);
   // A member that is down or has a bad certificate of its own has not accepted anything.
   const isStillAccepted = unexpectedSamples.every(({ tls }) => tls === 'verified');
   let message = t`Could not verify that the old CA is rejected by ${formatList(names)}.`;
-  if (isAccepted || isStillAccepted) {
-    const verdict = isAccepted ? t`not accepted` : t`still accepted`;
+  if (mustAccept || isStillAccepted) {
+    const verdict = mustAccept ? t`not accepted` : t`still accepted`;
     message = t`${subject} is ${verdict} by ${formatList(names)}.`;
   }
   throw new WizardError('proof', message, {

@@ -39,14 +39,16 @@ export async function verifyRun(
   factsAfterRun?: Promise<readonly HostFacts[]>,
 ): Promise<string[]> {
   const { profile, state, emit, signal } = options;
+  // `isMidMove`: a move to new addresses is unfinished. `outsiders`: members that have not finished joining or leaving.
   const { isMidMove, off: absentMembers = [], outsiders = [] } = options.operation.allowed;
   const { verifyCluster } = await import('../../health/verify-cluster.ts');
   const access = await requireMemberAccess(profile, state);
   const { credentials } = access;
   const members = listMembers(profile).filter(({ name }) => !absentMembers.includes(name));
-  // An adopted cluster without TLS has no certificate to dial with yet, as after the removal of a member. Only its
-  // quorum is checked.
-  if (credentials.caPem === '') {
+  // A cluster that etcd-wizard did not set up may still have no TLS, for example if this run only removed a member.
+  // Then only its quorum is checked.
+  const servesWithoutTls = credentials.caPem === '';
+  if (servesWithoutTls) {
     const { waitForQuorum } = await import('../../health/wait.ts');
     const health = await waitForQuorum({ members, transports, ...access }, { signal, timeoutMs: ELECTION_MS, emit });
     return [t`${describeClusterState(profile.name, health.state)}: ${health.quorum}`];
@@ -69,7 +71,8 @@ export async function verifyRun(
   const failures = proof.health.members.flatMap(({ up, sample }) => (up ? [] : [sample.failure]));
   // An election, after a member returned or a connection broke, ends within seconds and is no failure. Nor is a port that a starting
   // member has not opened yet.
-  if (!proof.ok && failures.every((failure) => failure === 'silent' || failure === 'refused')) {
+  const mayBeTemporary = failures.every((failure) => failure === 'silent' || failure === 'refused');
+  if (!proof.ok && mayBeTemporary) {
     const { waitForQuorum } = await import('../../health/wait.ts');
     const next = [t`Find the cause:`, `etcd-wizard doctor ${quote(options.profileName)}`];
     await waitForQuorum({ members, credentials, transports }, { signal, timeoutMs: ELECTION_MS, emit, next }).catch(
@@ -93,6 +96,7 @@ export async function verifyRun(
     const { verifyBoot } = await import('./boot.ts');
     await verifyBoot(options, transports, await factsAfterRun);
   }
+  // With members left out, the summary is one line. The phase of a CA rotation is still verified.
   if (members.length < profile.hosts.length) {
     await verifyPhase(options, transports);
     return [t`${profile.name} has quorum. Verified: ${formatList(members)}.`];

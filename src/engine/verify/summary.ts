@@ -21,8 +21,8 @@ export function formatSummary(
   readOnly: boolean,
   length: SummaryLength = 'full',
 ): string[] {
-  const handshakes = results.filter(({ what, outcome }) => what === 'handshake' && outcome === 'ok').length;
-  const peers = results.filter(({ what, outcome }) => what === 'peer' && outcome === 'ok').length;
+  const handshakeCount = results.filter(({ what, outcome }) => what === 'handshake' && outcome === 'ok').length;
+  const peerCheckCount = results.filter(({ what, outcome }) => what === 'peer' && outcome === 'ok').length;
   // The "controller" is this computer.
   const fromHosts = results.some(({ from, outcome }) => from !== 'controller' && outcome === 'ok');
   const unchecked = results.filter(({ outcome }) => outcome === 'unchecked');
@@ -30,11 +30,11 @@ export function formatSummary(
   const verifiedMembers = health.members.some(({ role }) => role === 'learner')
     ? t`each voting member`
     : t`each member`;
-  const days = health.members.flatMap(({ daysLeft }) => daysLeft ?? []);
+  const daysUntilExpiry = health.members.flatMap(({ daysLeft }) => daysLeft ?? []);
   const expiresSoon = health.members.some(
     ({ daysLeft, isShortLived }) => daysLeft !== undefined && isExpiryNear(daysLeft, isShortLived),
   );
-  const showsExpiry = days.length > 0 && (length !== 'routine' || expiresSoon);
+  const showsExpiry = daysUntilExpiry.length > 0 && (length !== 'routine' || expiresSoon);
   const versions = [...new Set(health.members.flatMap(({ sample }) => sample.version ?? []))];
   const state = t`${describeClusterState(profile.name, health.state)}: ${health.quorum}${health.leader ? t`, leader ${health.leader}` : ''}${versions.length > 0 ? t`, etcd ${formatList(versions)}` : ''}.`;
   const uncheckedLines = listUnchecked(
@@ -42,17 +42,17 @@ export function formatSummary(
     profile.hosts.map(({ name }) => name),
   );
   if (length === 'brief') return [state, ...uncheckedLines];
-  const checks = t`Verified: ${formatCount(handshakes, 'TLS handshake')} with the client certificate ${fromHosts ? t`from this computer and the hosts` : t`from this computer`}${peers > 0 ? t`, plus ${peers} on the peer ports` : ''}; ${readOnly ? t`a read` : t`a write, a read and a delete`} through ${verifiedMembers}.`;
+  const checks = t`Verified: ${formatCount(handshakeCount, 'TLS handshake')} with the client certificate ${fromHosts ? t`from this computer and the hosts` : t`from this computer`}${peerCheckCount > 0 ? t`, plus ${peerCheckCount} on the peer ports` : ''}; ${readOnly ? t`a read` : t`a write, a read and a delete`} through ${verifiedMembers}.`;
   return [
     state,
     ...(length === 'full' ? [checks] : []),
     ...indirectRoutes.map(([name, route]) => t`${name} was reached ${route}: this computer has no route to it.`),
     ...uncheckedLines,
-    ...(showsExpiry ? [t`The first certificate expires in ${formatDays(Math.min(...days))}.`] : []),
+    ...(showsExpiry ? [t`The first certificate expires in ${formatDays(Math.min(...daysUntilExpiry))}.`] : []),
   ];
 }
 
-/** One line for each reason, not for each pair of hosts: where forwarding is forbidden, no connection was checked. */
+/** One line for each reason, not for each pair of hosts: a host that forbids SSH forwarding leaves all its connections unchecked. */
 function listUnchecked(unchecked: Proof['results'], members: readonly string[]): string[] {
   const resultsBySource = groupBy(unchecked, ({ from }) => from);
   const sourcesByText = groupBy(
