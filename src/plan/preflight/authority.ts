@@ -3,6 +3,12 @@
 //
 // An "anchor" says on which port a CA is trusted: 'client' or 'peer'. An "own" CA is one that etcd-wizard manages
 // itself. `rotation.atOnce` marks a CA rotation in which all members restart together.
+//
+// The checks compare these descriptions of the CA:
+// - `profile.ca`: the settings that the user asks for.
+// - `state.ca`: the certificates stored on this computer, and whether each has its key here.
+// - `input.authority`: what this run found out about an external CA.
+// - `cluster.ca`: the stored certificate, else the external CA's. `cluster.cas` adds both CAs of a rotation.
 
 import { formatList, pluralize } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
@@ -45,11 +51,14 @@ function hasOtherSource(cluster: ClusterView, anchor: Anchor): boolean {
   if (!hasOwnAuthority(profile)) return state.ca[anchor]?.hasKey === true;
   const clusterCa = cluster.ca[anchor];
   if (clusterCa === undefined) return false;
-  if (!isOwnName(cluster, clusterCa.commonName) && state.ca[anchor]?.hasKey === false) return true;
+  // The profile asks for an own CA. One that etcd-wizard did not name, and whose key is not here, is external.
+  const isNamedByWizard = isOwnName(cluster, clusterCa.commonName);
+  if (!isNamedByWizard && state.ca[anchor]?.hasKey === false) return true;
+  // Here "existing" asks for an intermediate below an existing CA.
   if (profile.ca.source === 'existing') return clusterCa.selfSigned;
   // A CA that was adopted with its key may be an intermediate, so only a CA that the wizard created must be
   // self-signed.
-  return isOwnName(cluster, clusterCa.commonName) && clusterCa.selfSigned === false;
+  return isNamedByWizard && clusterCa.selfSigned === false;
 }
 
 /**
@@ -65,7 +74,7 @@ const REMOVED_BY_NEW_CA: Readonly<Record<string, { loss?: 'lost'; needsUser?: tr
 /**
  * @param hasUser a user reads the plan before it is applied
  * @param members the number of members. A CA that some of them trust is not lost
- * @returns how the CA is to be replaced; undefined if that does not help
+ * @returns undefined unless a new CA resolves every blocking finding. `loss` is set if the old CA counts as lost
  */
 export function findCaReplacement(
   findings: readonly PreflightFinding[],
@@ -77,7 +86,8 @@ export function findCaReplacement(
     .map(({ id, hosts }) => (id === 'ca-mismatch' && hosts.length < members ? undefined : REMOVED_BY_NEW_CA[id]));
   if (resolutions.length === 0 || resolutions.some((each) => each === undefined || (each.needsUser && !hasUser)))
     return undefined;
-  return { loss: resolutions.find((each) => each?.loss)?.loss };
+  const lostCaResolution = resolutions.find((each) => each?.loss);
+  return { loss: lostCaResolution?.loss };
 }
 
 /** A CA without its key is still trusted, so a run stops only if a certificate has to be signed now. */
@@ -116,7 +126,10 @@ function adviseOnRestore({ input: { profile, state } }: ClusterView): string[] {
   return adviseOnImport(profile.name, isUnknownHere(state) ? undefined : getStateFolder(profile));
 }
 
-/** Each CA gets one finding at most. A check returns undefined to pass on to the next one. */
+/**
+ * Each CA gets one finding at most. A check returns undefined to pass on to the next one. Both `[]` and false mean
+ * "no finding", and end the chain.
+ */
 export const checkAuthority: Check = (cluster) =>
   checkAllCas(cluster) ??
   cluster.anchors.map((anchor) => {
@@ -167,7 +180,7 @@ function checkAllCas(cluster: ClusterView): Findings {
   return undefined;
 }
 
-/** This machine has no readable certificate of the CA. */
+/** Handles a CA of which this computer has no readable certificate. That is normal for a cluster that is new. */
 function checkMissingCa(cluster: ClusterView, anchor: Anchor): Findings {
   const { profile, state } = cluster.input;
   const { fingerprint } = profile.ca;
@@ -252,8 +265,8 @@ function checkHostCas(cluster: ClusterView, anchor: Anchor): Findings {
     ({ name }) => !input.allowed.joining?.includes(name),
   );
   if (hostsWithOtherCa.length === 0) return undefined;
-  // Such a rotation replaces the hosts' CA anyway, so warn only once, as it begins. An empty `from` certificate means
-  // that this computer does not have the old CA.
+  // A rotation `atOnce` replaces the hosts' CA anyway, so warn only once, as it begins. There is no warning if this
+  // computer has no old CA to compare with (the `from` certificate is empty).
   if (state.rotation?.atOnce)
     return (
       state.beginsPhase === true &&
@@ -288,7 +301,7 @@ function checkHostCas(cluster: ClusterView, anchor: Anchor): Findings {
   });
 }
 
-/** A rotation without downtime needs every member. */
+/** Advises a rotation without downtime if every member serves, and else one that restarts all members together. */
 function adviseOnNewCa(cluster: ClusterView): string[] {
   if (cluster.allServe)
     return [
@@ -304,6 +317,7 @@ function adviseOnNewCa(cluster: ClusterView): string[] {
 /** Reports, in one finding for all anchors, the CAs whose certificate is on this computer but whose key is not. */
 function checkCaKey(cluster: ClusterView, anchor: Anchor): Findings {
   const { profile, state } = cluster.input;
+  // `canSign` is false only during a rotation whose old CA is known to be unavailable. `checkRotation` covers that.
   if (!hasOwnAuthority(profile) || !canSign(state)) return [];
   const casWithoutKey = cluster.anchors.filter((each) => cluster.ca[each] && state.ca[each]?.hasKey === false);
   return (

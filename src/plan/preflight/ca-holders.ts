@@ -37,8 +37,8 @@ export const findHostsWithUnknownCa = (cluster: ClusterView, anchor: Anchor) =>
   );
 
 /**
- * True in a repair if only one host's CA file differs: most hosts have this cluster's CA, and it signed that host's
- * certificates. Then the file is damaged, and the host belongs to this cluster. Any other run stops at such a host.
+ * Whether a repair (`doctor --fix`) may treat this host's unknown CA file as damage: most hosts have this cluster's CA,
+ * and that CA signed one of this host's certificates. Always false in other runs, which stop at such a host.
  */
 function isCaFileReplaced(cluster: ClusterView, view: HostView, anchor: Anchor): boolean {
   const { input, hosts, ca } = cluster;
@@ -46,11 +46,11 @@ function isCaFileReplaced(cluster: ClusterView, view: HostView, anchor: Anchor):
   if (!isRepair(input) || clusterCa === undefined) return false;
   const hasClusterCa = ({ facts, layout }: HostView) =>
     inspectFile(input, facts.files[layout.trust[anchor]])?.fingerprint === clusterCa.fingerprint;
-  const isSigned = Object.values(view.layout.certificates).some(({ cert }) => {
+  const isSignedByClusterCa = Object.values(view.layout.certificates).some(({ cert }) => {
     const [leaf, ...intermediates] = inspectChain(input, view.facts.files[cert]?.content ?? '');
     return leaf !== undefined && chainsTo(leaf, clusterCa, intermediates);
   });
-  return isSigned && hosts.filter(hasClusterCa).length > input.profile.hosts.length / 2;
+  return isSignedByClusterCa && hosts.filter(hasClusterCa).length > input.profile.hosts.length / 2;
 }
 
 /**
@@ -64,11 +64,11 @@ export const checkJoiningHost: Check = (cluster) => {
   const hostsWithUnknownCa = anchors
     .flatMap((anchor) => findHostsWithUnknownCa(cluster, anchor))
     .map(({ view }) => view);
-  const views = hosts
+  const blockedHosts = hosts
     .filter(({ name }) => allowed.joining?.includes(name) && !takeOver.includes(name))
     .filter((view) => hostsWithUnknownCa.includes(view) && !hasOwnToken(cluster, view));
-  const names = views.map(({ name }) => name);
-  return views.map((view) =>
+  const names = blockedHosts.map(({ name }) => name);
+  return blockedHosts.map((view) =>
     stop('ca-mismatch', [view], {
       what: t`${view.name} has files from a cluster named ${profile.name}, with a CA that this computer does not recognize.`,
       why: t`Another computer may have created a cluster with the same name on that host, or rotated this cluster’s CA.`,

@@ -21,7 +21,7 @@ import { adviseDataMove } from './move-data.ts';
 export const DATA_DIR_CHANGED = 'data-dir-changed';
 
 /** A folder that differs between the host's configuration (`before`) and the profile (`after`). */
-interface FormerFolder {
+interface ChangedFolder {
   field: 'dataDir' | 'walDir';
   before: string;
   after: string;
@@ -33,32 +33,34 @@ interface FormerFolder {
  * The folder that has the member's data or WAL now, if the profile names another one. Undefined if that folder is known
  * to be empty.
  */
-function findPreviousDataFolder({
+function findChangedFolder({
   current,
   layout: { dataDir, walDir },
   facts,
   configuredCluster,
   isOurs,
-}: HostView): FormerFolder | undefined {
+}: HostView): ChangedFolder | undefined {
   const { ETCD_DATA_DIR: before, ETCD_WAL_DIR: configuredWalDir } = current ?? {};
   if (!isOurs || configuredCluster === undefined || before === undefined) return undefined;
-  const isEmpty = configuredWalDir === undefined && facts.dataDirs[before]?.hasWal === false;
-  if (before !== dataDir) return isEmpty ? undefined : { field: 'dataDir', before, after: dataDir };
+  const isKnownEmpty = configuredWalDir === undefined && facts.dataDirs[before]?.hasWal === false;
+  if (before !== dataDir) return isKnownEmpty ? undefined : { field: 'dataDir', before, after: dataDir };
   const defaultWalDir = `${dataDir}/member/wal`;
   const [oldWalDir, newWalDir] = [configuredWalDir ?? defaultWalDir, walDir ?? defaultWalDir];
-  return oldWalDir === newWalDir || isEmpty
+  return oldWalDir === newWalDir || isKnownEmpty
     ? undefined
     : { field: 'walDir', before: oldWalDir, after: newWalDir, isUnset: configuredWalDir === undefined };
 }
 
+/** Blocks the plan if the profile names another data or WAL folder than the one that a member uses. */
 export const checkDataDirs: Check = ({ input, profileArg, hosts }) => {
   const onlyHost = input.profile.hosts.length === 1 ? hosts[0] : undefined;
   const movedMembers = hosts.flatMap((view) => {
-    const folder = findPreviousDataFolder(view);
+    const folder = findChangedFolder(view);
     return folder === undefined ? [] : [{ name: view.name, host: view.host, ...folder }];
   });
   return [...groupBy(movedMembers, ({ before, after }) => `${before} ${after}`).values()].map((members) => {
     const [{ field, before, after, isUnset } = { field: 'dataDir' as const }] = members;
+    // The folder comes from the profile's `etcd` section, not from the entries of single hosts.
     const isClusterWide = members.length === hosts.length && members.every(({ host }) => host[field] === undefined);
     const setting = isClusterWide ? `etcd.${field}` : field;
     const whereInProfile = isClusterWide ? '' : t` (under hosts, for ${formatList(members)})`;
@@ -66,7 +68,7 @@ export const checkDataDirs: Check = ({ input, profileArg, hosts }) => {
       what: t`The profile puts the ${field === 'dataDir' ? t`data` : t`write-ahead log`} of ${formatList(members)} in ${after}, but it is currently in ${before}.`,
       why: t`A member started with an empty directory would silently create an empty cluster. A replay never moves data.`,
     };
-    // The only member cannot be replaced.
+    // A cluster's only member cannot be replaced, so the user has to move its data.
     if (onlyHost !== undefined) {
       const undo = isUnset
         ? t`To cancel the change, remove ${setting} from the profile${whereInProfile}.`
@@ -85,9 +87,12 @@ export const checkDataDirs: Check = ({ input, profileArg, hosts }) => {
   });
 };
 
-/** Hosts without etcd data: none in the profile's folder, none in a previous folder, and no leftovers. */
+/**
+ * Hosts without etcd data: no write-ahead log of the member in the profile's folder (`hasStarted`), none in a previous
+ * folder, and no files left by another etcd.
+ */
 const listEmptyHosts = ({ hosts }: ClusterView): HostView[] =>
-  hosts.filter((view) => !view.hasStarted && findPreviousDataFolder(view) === undefined && !hasLeftoverData(view));
+  hosts.filter((view) => !view.hasStarted && findChangedFolder(view) === undefined && !hasLeftoverData(view));
 
 /** Members that have run before, and whose hosts have no data. */
 export const listLostMembers = (cluster: ClusterView): HostView[] =>
@@ -126,7 +131,8 @@ export const checkLogs: Check = (cluster) => {
       ],
     });
   }
-  // Without an answer from the cluster and without a record of it, an empty host may be a new member or a lost one.
+  // If no member answers (`observed`) and this computer has never run against the cluster, an empty host may be a new
+  // member or one that lost its data.
   const possiblyLost =
     input.observed === undefined && !isKnownCluster(input.state) && hosts.some(({ hasStarted }) => hasStarted)
       ? emptyHosts.filter((view) => !lostMembers.includes(view))
@@ -155,7 +161,7 @@ export const checkLogs: Check = (cluster) => {
           t`If started empty with its old identity, it could vote twice and lose committed writes. It must rejoin as a new member.`,
         ),
         remedy: [
-          // Only a single member has no other copy of the data.
+          // A mount may hide the old data. Unmounting is worth trying only if no other member has a copy.
           ...(total === 1 ? adviseUnmount(cluster, lostMembers) : []),
           ...(isClusterServing || canSkipHosts(input)
             ? []
@@ -164,7 +170,8 @@ export const checkLogs: Check = (cluster) => {
                 formatCommand('doctor', profileArg, '--fix'),
                 t`Then replace it:`,
               ]),
-          // A learner would be taken for the newcomer of an interrupted replacement.
+          // A learner is removed and added again: `member replace` would take it for the new member of an interrupted
+          // replacement.
           ...(isLearner(name) ? [formatCommand('member', 'remove', profileArg, name)] : []),
           formatCommand('member', isLearner(name) ? 'add' : 'replace', profileArg, name, '--address', host.address),
         ],
@@ -207,7 +214,10 @@ function describeLoss(
   };
 }
 
-/** A member with published client URLs has run before. Without an answer from the cluster, the record of its first verification counts. */
+/**
+ * Whether the member has run before, which its published client URLs show. If no member answers, all members count as
+ * started once the cluster has passed its first verification (`bootstrappedAt`).
+ */
 function wasStarted({ input: { observed, state } }: ClusterView, { name }: HostView): boolean {
   if (observed) return (observed.members.find((each) => each.name === name)?.clientUrls.length ?? 0) > 0;
   return state.bootstrappedAt !== undefined;

@@ -11,26 +11,31 @@ import type { Check } from './check.ts';
 export const ETCDUTL_MISSING = 'etcdutl-missing';
 
 /** Since this version etcdctl restores no snapshots: only etcdutl does. */
-const NEEDS_ETCDUTL = '3.6.0';
+const FIRST_VERSION_NEEDING_ETCDUTL = '3.6.0';
 
 /**
  * Release archives and images include etcdutl. On Alpine it is an optional package that only later releases offer.
  * Whether another distribution's package includes it is known only once that is installed.
  */
 function lacksEtcdutl({ runtime, archive, version, needsPackage, facts }: HostView): boolean {
+  // `needsPackage`: this run has yet to install the etcd package.
   const { manager, optional: getsEtcdutlPackage } = facts.package;
+  const isPackageContentKnown = !needsPackage || manager === 'apk';
   return (
     !runtime.runsImage &&
     archive === undefined &&
     version !== undefined &&
-    compareVersions(version, NEEDS_ETCDUTL) >= 0 &&
+    compareVersions(version, FIRST_VERSION_NEEDING_ETCDUTL) >= 0 &&
     !facts.etcdutl &&
     !getsEtcdutlPackage &&
-    (!needsPackage || manager === 'apk')
+    isPackageContentKnown
   );
 }
 
-/** Without etcdutl, a host would fail to save or restore its data only after much else was done. */
+/**
+ * Reports a missing etcdutl before a restore, or if the profile schedules backups (`snapshots`). Otherwise the run
+ * would fail late, after it has changed the hosts.
+ */
 export const checkRestoreTools: Check = ({ input, state, hosts }) => {
   const isRestoreRun = isRestore(input);
   const hostsWithoutEtcdutl = input.profile.snapshots || isRestoreRun ? hosts.filter(lacksEtcdutl) : [];

@@ -40,34 +40,35 @@ export const checkSharedAuthority: Check = ({ input, profileArg }) => {
   const { source, dedicated, allowedNames } = profile.ca;
   if (hasOwnAuthority(profile) || dedicated) return [];
   if (allowedNames.client !== undefined && allowedNames.peer !== undefined) return [];
-  const wasVerified = state.bootstrappedAt !== undefined;
-  // Reported before the cluster is created and whenever something is signed, but not if there is nothing to do.
-  if (wasVerified && authority === undefined) return [];
-  const requireNames = [
+  const isExistingCluster = state.bootstrappedAt !== undefined;
+  // An existing cluster gets this finding only in a run that signs something. Only such a run has `authority`.
+  if (isExistingCluster && authority === undefined) return [];
+  const allowedNamesAdvice = [
     t`Or accept only certificates with a name reserved for etcd on both ports (also under ca):`,
     `allowedNames: { client: clients.${profile.name}.etcd, peer: members.${profile.name}.etcd }`,
   ];
-  return (wasVerified ? note : warn)('shared-ca', [], {
+  return (isExistingCluster ? note : warn)('shared-ca', [], {
     what: t`Any client with a certificate from ${authority?.name ?? (source === 'vault' ? t`that Vault mount` : t`that CA`)} can read and write everything in etcd.`,
     why: t`etcd accepts any certificate from its trusted CA, on both the client and peer ports. If that CA also signs for other services, they all get access to etcd. The CIS Kubernetes Benchmark calls for a separate CA for etcd (item 2.7).`,
     remedy: [
       ...adviseOnDedicatedCa(input.profile, profileArg),
       t`If the CA signs only for this etcd, set this under ca in the profile:`,
       'dedicated: true',
-      ...(usesPatroni(profile) ? [] : requireNames),
+      ...(usesPatroni(profile) ? [] : allowedNamesAdvice),
     ],
   });
 };
 
+/** Whether this run creates an intermediate CA whose key stays on this computer. */
 function createsIntermediate(input: PlanInput): boolean {
   const { profile, state } = input;
   const { rotation } = state;
   if (rotation === undefined) return state.ca.client === undefined && hasParentCa(profile);
   // A rotation creates the CA in its first phase, "trust", or in its only phase if all members restart together.
   if (rotation.verified || (rotation.phase !== 'trust' && !rotation.atOnce)) return false;
-  // In the first phase, the run's profile names the old CA.
-  const next = rotation.cas.client?.to;
-  return next?.keyFile !== undefined && tryInspect(input, next.certificatePem)?.selfSigned === false;
+  // The new CA's certificate decides, because in the first phase the run's profile still describes the old CA.
+  const newCa = rotation.cas.client?.to;
+  return newCa?.keyFile !== undefined && tryInspect(input, newCa.certificatePem)?.selfSigned === false;
 }
 
 /**
@@ -87,15 +88,17 @@ export const checkSigning: Check = (cluster) => {
   const { input, profileArg, state } = cluster;
   const { authority, profile } = input;
   const { validityDays } = profile.certificates;
+  // `authority` describes the external CA, and is set only if this run has something for it to sign.
+  const issuesCertificates = authority !== undefined || state === 'new';
   // The lifetimes to which the CA shortens certificates.
   const cappedDays = Object.values(authority?.cappedDays ?? {});
   const shortestDays = Math.min(validityDays, ...cappedDays);
   const dayRange = [...new Set([shortestDays, Math.max(...cappedDays)])].join(' to ');
-  // The CA's own finding covers one that expires soon: no timer renews certificates beyond its end.
+  // If the CA itself expires soon, only that is reported: scheduled renewals cannot extend a certificate beyond it.
   const isCaEndReported = authority?.findings.some(({ id }) => id === 'ca-ends-early') === true;
   const ownCaExpiry = isCaEndReported ? undefined : checkOwnCaEnd(cluster);
   const caExpiresSoon = isCaEndReported || ownCaExpiry !== undefined;
-  // A user who asked for a short life knows of it.
+  // A short lifetime is no surprise if the profile asks for it, or if the hosts renew their certificates themselves.
   const isShortLifeUnexpected = validityDays >= SHORT_LIFE_DAYS && !profile.ca.vault?.renewOnHosts;
   return [
     ...(authority?.findings ?? []),
@@ -108,7 +111,7 @@ export const checkSigning: Check = (cluster) => {
         what: t`Certificates will be valid for ${dayRange} days, not ${validityDays}.`,
         why: t`${authority?.name ?? t`The CA`} does not allow a longer lifetime.`,
       }),
-    (authority !== undefined || state === 'new') &&
+    issuesCertificates &&
       shortestDays < SHORT_LIFE_DAYS &&
       !caExpiresSoon &&
       (isShortLifeUnexpected ? warn : note)('renew-by-timer', [], {
@@ -119,7 +122,7 @@ export const checkSigning: Check = (cluster) => {
   ];
 };
 
-/** cron has neither the user's environment nor a terminal for prompts. */
+/** Advice with a crontab line. It spells out credentials, since cron has no user environment and cannot prompt. */
 function getTimerLines({ source, vault }: Profile['ca'], schedule: string, renew: string): string[] {
   if (source !== 'vault' || vault === undefined)
     return [
@@ -132,7 +135,7 @@ function getTimerLines({ source, vault }: Profile['ca'], schedule: string, renew
   ];
 }
 
-/** At least two runs in the last third of a certificate's life. */
+/** A schedule with at least two runs in the last third of a lifetime of `days`: 42 days leave 14, and 6 leave 2. */
 function getCronSchedule(days: number): string {
   const [weekly, daily, hourly] = ['23 4 * * 1', '23 4 * * *', '23 * * * *'];
   if (days >= 42) return weekly;
@@ -140,8 +143,8 @@ function getCronSchedule(days: number): string {
 }
 
 /**
- * etcd's TLSInfo.baseConfig checks the name in VerifyPeerCertificate on both ends. Its gateway dials its own member with
- * InsecureSkipVerify, where Go passes no verified chain. Observed with 3.4.23, 3.5.16 and 3.6.14.
+ * etcd checks the allowed name as a TLS client, too (TLSInfo.baseConfig). Its JSON gateway dials its own member with
+ * InsecureSkipVerify, so Go passes no verified chain, and that check fails. Observed with 3.4.23, 3.5.16 and 3.6.14.
  */
 const GATEWAY_LOCKED_OUT = note('gateway-locked-out', [], {
   what: t`With ca.allowedNames.client, etcd’s JSON gateway (POST /v3/…, as used with curl) rejects every request.`,

@@ -21,6 +21,7 @@ const HOME_LAB_MINIMUM = { cores: 2, memory: 700 * 2 ** 20 };
 const KUBEADM_MINIMUM = { cores: 2, memory: 1700 * 2 ** 20 };
 
 export const checkMachineSize: Check = ({ input, hosts }) => {
+  // In the "stacked" topology, the members run on the nodes of a Kubernetes control plane.
   const isControlPlane = input.profile.topology === 'stacked';
   const minimum = isControlPlane ? KUBEADM_MINIMUM : HOME_LAB_MINIMUM;
   const smallHosts = hosts.filter(({ facts }) => facts.cores < minimum.cores || facts.memoryBytes < minimum.memory);
@@ -55,7 +56,8 @@ export const checkMemoryCgroup: Check = ({ input, hosts, state }) => {
   // Hosts where etcd is to run as a pod, and does not run yet.
   const podHosts = hostsWithoutCgroup.filter(({ runtime, process }) => runtime.runsImage && process === undefined);
   const plansK3s = state === 'new' && listConsumerKinds(input.profile).includes('k3s');
-  if (podHosts.length === 0 && (hostsWithoutCgroup.length === 0 || !plansK3s)) return [];
+  const affectsK3s = plansK3s && hostsWithoutCgroup.length > 0;
+  if (podHosts.length === 0 && !affectsK3s) return [];
   const [report, views] = podHosts.length > 0 ? [stop, podHosts] : [note, hostsWithoutCgroup];
   return report('memory-cgroup', views, {
     what: t`The memory cgroup is disabled in the kernel on ${formatList(views)}.`,
@@ -81,10 +83,11 @@ export const checkTiming: Check = ({ input, hosts, state }) => {
       why: t`Otherwise etcd does not start; ten times is typical. The defaults are 100 and 1000.`,
       remedy: [t`Change both under etcd.extraArgs in the profile.`],
     });
+  // `dials` are the test connections between the hosts.
   const slowest = state === 'new' ? findSlowestRoute(input.dials) : undefined;
   const timingAdvice = slowest ? adviseOnTiming(slowest, timing) : [];
   if (slowest === undefined || timingAdvice.length === 0) return [];
-  // In the profile's order.
+  // The two ends of the slowest route, in the profile's order.
   const distantHosts = hosts.filter(({ name }) => slowest.between.includes(name));
   return note('slow-network', distantHosts, {
     what: t`${formatList(distantHosts)} are ${slowest.roundTripMs.toFixed(0)} ms apart.`,

@@ -16,13 +16,15 @@ import { formatCorrectedMove, listSilentHosts } from './moved.ts';
 
 export const WRONG_INIT = 'init';
 
-/** Repairs need a majority of the hosts, not all. */
+/** What the user can still do while hosts are unreachable: a repair if a majority is left, else a rescue. */
 function adviseOnRepairs(cluster: ClusterView): string[] {
   const { input, hosts, profileArg } = cluster;
   const { profile } = input;
   const remainingHostCount = profile.hosts.length - listSilentHosts(cluster).length;
   if (remainingHostCount > 0 && remainingHostCount < getQuorum(profile.hosts.length) && !isRestore(input))
     return [t`If most hosts are gone for good, rebuild the cluster on the others:`, `etcd-wizard rescue ${profileArg}`];
+  // No advice if this run is already a repair, a renewal or a narrow operation such as a member change, or if too few
+  // hosts could be inspected.
   if (canSkipHosts(input) || postponesOtherWork(input) || hosts.length < getQuorum(profile.hosts.length)) return [];
   return [
     t`You can still repair the other members, or renew their certificates:`,
@@ -31,6 +33,7 @@ function adviseOnRepairs(cluster: ClusterView): string[] {
   ];
 }
 
+/** Blocks the plan for each host that could not be inspected, with advice that depends on the rest of the cluster. */
 export const checkConnections: Check = (cluster) => {
   const { input, state, profileArg } = cluster;
   const { profile, observed, unreachable } = input;
@@ -43,9 +46,9 @@ export const checkConnections: Check = (cluster) => {
   const hostsWithNewKey =
     changedKeys.length > 1 ? unreachable.filter(({ changedKey }) => changedKey !== undefined) : [];
   const otherHosts = unreachable.filter((each) => !hostsWithNewKey.includes(each));
-  const wasBuilt = isRunning || input.state.bootstrappedAt !== undefined;
+  const clusterExists = isRunning || input.state.bootstrappedAt !== undefined;
   // Members whose hosts do not respond at all. A host that is only now joining is no member yet.
-  const silentMembers = wasBuilt
+  const silentMembers = clusterExists
     ? listSilentHosts(cluster).filter((host) => !input.allowed.joining?.includes(host))
     : [];
   const moveAdvice = [
@@ -54,7 +57,7 @@ export const checkConnections: Check = (cluster) => {
   ];
   let restOfCluster: Recovery['others'] = isRunning ? 'quorum' : 'no-quorum';
   if (silentMembers.length === profile.hosts.length) restOfCluster = 'none';
-  const findings = otherHosts.map(({ host, what, reason, next }) => {
+  const findings = otherHosts.map(({ host, what, reason, next: connectionAdvice }) => {
     const address = profile.hosts.find(({ name }) => name === host)?.address ?? '';
     // The command names the old address, since the new host may have the same one.
     const replacementAdvice = [
@@ -64,9 +67,9 @@ export const checkConnections: Check = (cluster) => {
     const isSilent = silentMembers.includes(host);
     const hostAdvice: string[] = [];
     if (isSilent && restOfCluster === 'quorum') hostAdvice.push(...moveAdvice, ...replacementAdvice);
-    // One command moves all silent members, so only the last one shows it.
+    // Without a quorum no member can be replaced. One command moves all silent members, so only the last one shows it.
     else if (host === silentMembers.at(-1)) hostAdvice.push(...moveAdvice);
-    const repairAdvice = wasBuilt && host === otherHosts.at(-1)?.host ? adviseOnRepairs(cluster) : [];
+    const repairAdvice = clusterExists && host === otherHosts.at(-1)?.host ? adviseOnRepairs(cluster) : [];
     // Without a quorum, repairing the cluster is more urgent than this host.
     const advice = isRunning ? [...hostAdvice, ...repairAdvice] : [...repairAdvice, ...hostAdvice];
     return stop('unreachable', [host], {
@@ -75,7 +78,7 @@ export const checkConnections: Check = (cluster) => {
       }),
       what: what ?? t`${host} could not be reached.`,
       why: `${reason}${clusterStatus}`.trim(),
-      remedy: [...next, ...advice],
+      remedy: [...connectionAdvice, ...advice],
     });
   });
   if (hostsWithNewKey.length === 0) return findings;

@@ -33,21 +33,22 @@ export const checkPeerTls: Check = ({ input, profileArg, hosts }) => {
   const { observed, state } = input;
   const httpMembers = hosts.flatMap((view) => {
     const { name, hasStarted, member, former } = view;
-    // Operations such as adding a member leave adopted members (`former`: their original setup) as they are, or report
-    // themselves what has to come first.
+    // `former` is set while an adopted member has its original setup. An operation such as `member add` does not
+    // convert such a member, and has its own checks for it.
     if (postponesOtherWork(input) && former) return [];
     const knownUrls = hasStarted ? getKnownUrls(observed, view) : [];
     return !knownUrls.includes(member.peerUrl) && becomesHttps(knownUrls, member.peerUrl) ? [{ name, knownUrls }] : [];
   });
-  const isAllowed = canChangePeerUrls(input);
-  if (httpMembers.length === 0 || (isAllowed && observed !== undefined)) return [];
+  // The switch goes through the cluster's API, so a member has to answer (`observed`).
+  const isSwitchAllowed = canChangePeerUrls(input);
+  if (httpMembers.length === 0 || (isSwitchAllowed && observed !== undefined)) return [];
   return stop('peers-without-tls', httpMembers, {
     what: t`${formatList(httpMembers, t`is`, t`are`)} registered in the cluster as ${formatList(httpMembers.flatMap(({ knownUrls }) => knownUrls))}, without TLS.`,
-    why: isAllowed
+    why: isSwitchAllowed
       ? t`Peer addresses are stored in the cluster itself, and none of its members is responding.`
       : t`Peer addresses are stored in the cluster itself, and a replay never changes them.`,
     remedy: [
-      isAllowed
+      isSwitchAllowed
         ? t`Bring the members back up as they were, with http in their --listen-peer-urls, then try again:`
         : t`To switch members to https one at a time, keeping all data:`,
       canServeWithoutTls(state) ? formatCommand('replay', profileArg) : formatCommand('doctor', profileArg, '--fix'),
@@ -63,14 +64,16 @@ function getKnownUrls(observed: ObservedCluster | undefined, { name, current, me
 
 /** Detects a switch between static pods and services, which would otherwise look like a foreign etcd and lost data. */
 export const checkRuntime: Check = ({ hosts, token }) => {
+  // `foreign` has the etcd processes that are not recognized as the member. `isOurs`: the host has this cluster's
+  // files where the profile's runtime expects them. `newcomer`: the host joins or is restored in this run.
   const switchedHosts = hosts.filter(({ name, runtime, foreign, isOurs, newcomer }) =>
     foreign.some((other) => {
       const settings = readProcessSettings(other);
       const isPod = getServiceName(other) === undefined;
-      // `foreign` has the etcd processes that are not recognized as the member. Only the runtime of static pods has
-      // an agent: the kubelet.
+      // The "agent" is the kubelet.
+      const wantsPod = runtime.hasAgent;
       const isMember = settings.ETCD_NAME === name && settings.ETCD_INITIAL_CLUSTER_TOKEN === token;
-      return isMember && !isOurs && !newcomer && isPod !== runtime.hasAgent;
+      return isMember && !isOurs && !newcomer && isPod !== wantsPod;
     }),
   );
   return (
@@ -89,7 +92,8 @@ export const checkRuntime: Check = ({ hosts, token }) => {
 export const checkIdentity: Check = ({ input, profileArg, hosts }) =>
   hosts.map((view) => {
     const { name, current, hasStarted, member, host } = view;
-    // A manually created member may have all its settings as flags. Then only the other members know its name.
+    // `current` has the settings in the host's files. A member that was set up by hand may have its name only in a
+    // flag, and is then assumed to have the profile's name.
     const configuredName = current?.ETCD_NAME ?? name;
     const knownUrls = getKnownUrls(input.observed, view);
     const hostOfThatName = hosts.find((each) => each !== view && each.name === configuredName)?.host;
@@ -123,6 +127,7 @@ export const checkIdentity: Check = ({ input, profileArg, hosts }) =>
               ),
             ],
           }),
+        // A new address is expected while `member update` runs (`isMove`) or is unfinished (`isMidMove`).
         !knownUrls.includes(member.peerUrl) &&
           !becomesHttps(knownUrls, member.peerUrl) &&
           !isMove(input) &&
@@ -140,7 +145,7 @@ export const checkIdentity: Check = ({ input, profileArg, hosts }) =>
     );
   });
 
-/** etcd ignores a changed token once it has data, so the profile would be wrong. */
+/** Blocks a change of the cluster token. A member with data ignores it, so the profile would no longer be true. */
 export const checkToken: Check = ({ hosts, token }) => {
   const started = hosts.filter(({ hasStarted }) => hasStarted);
   return [...groupBy(started, ({ current }) => current?.ETCD_INITIAL_CLUSTER_TOKEN ?? token)].map(
@@ -164,7 +169,7 @@ export const checkTrust: Check = ({ input: { profile, state }, profileArg, hosts
   if (state.rotation) return [];
   const wantsOneCa = profile.ca.peers === 'same';
   const mismatchedHosts = hosts.filter(({ hasStarted, current, former }) => {
-    // An adopted member may have one CA in two files; `adopt` has compared them.
+    // An adopted member with its original setup (`former`) may have one CA in two files; `adopt` has compared them.
     if (former) return false;
     const [client, peer] = [current?.ETCD_TRUSTED_CA_FILE, current?.ETCD_PEER_TRUSTED_CA_FILE];
     const hasOneCa = client === peer;
@@ -193,8 +198,8 @@ function parseInitialMembers(text: string): { name: string; peerUrls: string[] }
 
 /**
  * Compares the profile's hosts with the cluster's member list. If no member answers, the `initial-cluster` of a started
- * member stands in for it. That may predate later changes, so then a host with this cluster's data counts as a member,
- * and no member counts as surplus.
+ * member is used instead. That setting may be outdated, so in that case every host that has this cluster's data or was
+ * skipped counts as a member, and no member counts as surplus.
  */
 export const checkMembership: Check = ({ input, profileArg, hosts }) => {
   const { profile, observed, allowed, skipped = [] } = input;
@@ -209,15 +214,16 @@ export const checkMembership: Check = ({ input, profileArg, hosts }) => {
     return { host, name: configuredName ?? host, peerUrl };
   });
   const difference = compareMemberList(listedMembers, expected);
-  const started = [
+  const startedOrSkipped = [
     ...hosts.flatMap(({ name, hasStarted }) => (hasStarted ? name : [])),
     ...skipped.flatMap((each) => each.hosts),
   ];
-  const isAssumedMember = (host: string) => !observed && started.includes(host);
+  const isAssumedMember = (host: string) => !observed && startedOrSkipped.includes(host);
   const missing = difference.missing.flatMap(({ host }) =>
     allowed.joining?.includes(host) || isAssumedMember(host) ? [] : host,
   );
-  // The operation expects members that are down or skipped (`off`), or still joining or leaving (`outsiders`).
+  // A member is not surplus if the operation knows it as down or skipped (`off`), or as still joining or leaving
+  // (`outsiders`).
   const surplusMembers = compareMemberList(observed?.members ?? [], expected).surplus.filter(
     ({ name }) => !allowed.off?.includes(name) && !allowed.outsiders?.includes(name),
   );

@@ -70,7 +70,7 @@ const unlessEmbedded =
 /** For advice that is given before the cluster is created, and that no replay repeats. */
 const onlyForNewCluster = (check: Check): Check =>
   unlessEmbedded((cluster) => (cluster.state === 'new' ? check(cluster) : []));
-/** Each runtime checks the hosts that use it. */
+/** Has each runtime (systemd, OpenRC or static pod) run its check of this name on the hosts that use it. */
 const byRuntime =
   (name: keyof Runtime['checks']): Check =>
   ({ hosts, input }) =>
@@ -153,9 +153,13 @@ const CHECKS: readonly Check[] = [
   checkClientAccess,
 ];
 
-const ORDER = { stop: 0, warn: 1, note: 2 };
+const SEVERITY_ORDER = { stop: 0, warn: 1, note: 2 };
 
-/** @param operationCheck the operation's check, whose findings come first */
+/**
+ * Runs all checks, and leaves out the findings that only follow from another one.
+ * @param operationCheck an extra check of the running operation, such as an upgrade. Within a severity, its findings
+ * come first
+ */
 export function preflight(cluster: ClusterView, operationCheck: Check = () => []): PreflightFinding[] {
   const findings = flattenFindings([operationCheck, ...CHECKS].map((check) => check(cluster)));
   // Each of these findings would cause all the others, so it is reported alone.
@@ -163,12 +167,14 @@ export function preflight(cluster: ClusterView, operationCheck: Check = () => []
     ['restore-unfinished', 'uninstall-unfinished', 'runtime-changed'].includes(id),
   );
   if (rootCause) return [rootCause];
-  const movedHosts = findings.find(({ recovery }) => recovery?.problem === 'moved');
-  if (movedHosts) return [movedHosts];
+  // Hosts that have swapped addresses look wrong in many other ways, so that finding is reported alone, too.
+  const swappedAddresses = findings.find(({ recovery }) => recovery?.problem === 'moved');
+  if (swappedAddresses) return [swappedAddresses];
   // A changed CA source also causes the finding "trust-changed", which is therefore left out.
   const hasNewCaSource = findings.some(({ id }) => id === 'ca-source-changed');
   const relevantFindings = keepUnfinished(findings)
     .filter((each) => !(hasNewCaSource && each.id === 'trust-changed') && !isCoveredByKubeadm(each, findings))
-    .sort((a, b) => ORDER[a.severity] - ORDER[b.severity]);
+    .sort((a, b) => SEVERITY_ORDER[a.severity] - SEVERITY_ORDER[b.severity]);
+  // Only the member of a one-member cluster gets commands that move its data directory.
   return cluster.input.profile.hosts.length === 1 ? withoutBlockedMove(relevantFindings) : relevantFindings;
 }

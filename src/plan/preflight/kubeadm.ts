@@ -15,7 +15,7 @@ import { getServiceName } from '../foreign-etcd.ts';
 import type { ClusterView, HostView } from '../view.ts';
 import type { Check } from './check.ts';
 
-/** The intermediate CA's certificate must not overwrite that of the CA above it. */
+/** Blocks the plan if the intermediate CA's certificate would overwrite that of its parent CA on a member's host. */
 export const checkCaConflict: Check = ({ input: { profile }, hosts }) => {
   const { existing, source } = profile.ca;
   const view = hosts.find(({ name }) => name === existing?.host);
@@ -54,8 +54,8 @@ export const checkKubeadmLayout: Check = ({ input: { profile }, hosts }) => {
           ]
         : []),
     ].join(' '),
-    // The wizard does not set the name by itself: a certificate that kubeadm renews would lack it, and its member would
-    // be locked out.
+    // `allowedNames.peer` is only advised, never set automatically: a certificate that kubeadm renews would lack that
+    // name, and its member would be locked out.
     remedy: peerPortAcceptsClients
       ? [
           t`To allow only members on the peer port, set this under ca in the profile, unless kubeadm renews their certificates:`,
@@ -72,6 +72,7 @@ export const checkKubeadmMinimum: Check = ({ input, hosts }) => {
   if (isRenewal(input) || !usesKubeadm) return [];
   // kubeadm's minimum etcd version in Kubernetes 1.31.0, and in the newest Kubernetes.
   const { first, latest } = KUBEADM_MINIMUM;
+  // The minimum applies to an external etcd, so members that belong to a control plane are left out.
   const hostsWithOldEtcd = hosts.filter(
     ({ version, isControlPlane }) => !isControlPlane && version !== undefined && compareVersions(version, latest) < 0,
   );
@@ -104,6 +105,7 @@ function findKubeadmMember({ input }: ClusterView, view: HostView): Record<strin
     input.state.issued[`${view.name}/server`] !== undefined
   )
     return undefined;
+  // kubeadm runs etcd as a static pod, which has no service of its own.
   return view.facts.etcdProcesses
     .filter((each) => getServiceName(each) === undefined)
     .map(({ argv }) => parseFlagVariables(argv))
@@ -122,7 +124,7 @@ const COVERED_FINDINGS = [
   'trust-changed',
 ];
 
-/** @returns whether a finding only follows from kubeadm's etcd on its hosts */
+/** Whether a finding is redundant because "kubeadm-etcd" is reported for all of its hosts. */
 export const isCoveredByKubeadm = ({ id, hosts }: PreflightFinding, findings: readonly PreflightFinding[]): boolean => {
   const kubeadmHosts = findings.find((each) => each.id === 'kubeadm-etcd')?.hosts ?? [];
   return COVERED_FINDINGS.includes(id) && hosts.length > 0 && hosts.every((host) => kubeadmHosts.includes(host));

@@ -10,24 +10,25 @@ import { type PreflightFinding, warn } from '../finding.ts';
 import { type ClusterView, tryInspect } from '../view.ts';
 
 /**
- * Warns if the cluster's own CA expires before new certificates would. An external CA reports its expiry when it is
- * inspected.
+ * Warns if a CA that etcd-wizard manages expires before new certificates would. The expiry of an external CA is
+ * reported by the code that inspects that CA.
  */
 export function checkOwnCaEnd(cluster: ClusterView): PreflightFinding | undefined {
   const { input, ca, anchors, hosts, profileArg } = cluster;
   const { profile, state, now } = input;
   if (!hasOwnAuthority(profile) || state.rotation !== undefined) return undefined;
+  // `anchors` names the cluster's CAs: the client CA, and the peer CA if there is one.
   const caExpiry = Math.min(...anchors.flatMap((anchor) => ca[anchor]?.notAfter ?? []));
   const daysLeft = countDaysLeft(caExpiry, now);
   const { validityDays } = profile.certificates;
   // An expired CA has a blocking finding of its own.
   if (daysLeft < 0 || daysLeft >= validityDays) return undefined;
-  const leaves = [
+  const certificates = [
     ...hosts.flatMap((view) => checkHostCertificates(cluster, view)),
     ...checkClientCertificates(cluster),
   ];
   // Warn only if this run issues a certificate.
-  if (!leaves.some(isDue)) return undefined;
+  if (!certificates.some(isDue)) return undefined;
   return warn('ca-ends-early', [], {
     what: t`The CA expires on ${formatDay(caExpiry)}, so new certificates last ${formatCount(daysLeft, 'day')} instead of ${validityDays}.`,
     why: t`A certificate cannot outlive the CA that signed it, and a new CA must be trusted everywhere before that date.`,
@@ -48,6 +49,7 @@ export function checkReturnedLifetime({ input, profileArg }: ClusterView): Prefl
   if (shortLived.length === 0) return undefined;
   const when = formatRelativeTime(Math.min(...shortLived.map(({ end }) => end)), now);
   return warn('short-lived', [], {
+    // The user has to accept this warning with the plan.
     isLoss: true,
     what: t`The returned certificates expire ${when}, and nothing renews them (${formatSome(shortLived.map(({ id }) => id))}).`,
     why: t`Members and clients reject expired certificates, and each renewal needs the external CA again.`,

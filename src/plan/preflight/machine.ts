@@ -26,11 +26,11 @@ export const DISK_FULL = 'disk-full';
 export const DISK_SPACE = 'disk-space';
 
 /** A new member preallocates two log segments of 64 MB, so it is not started with less free space than this. */
-const DISK_STOP = 512 * 2 ** 20;
+const DISK_STOP_BYTES = 512 * 2 ** 20;
 /** The database may grow to 2 GiB by default. */
-const DISK_WARN = 3 * 2 ** 30;
+const DISK_WARN_BYTES = 3 * 2 ** 30;
 /** Configuration, certificates and their backups are far smaller than this. */
-const SYSTEM_DISK_STOP = 8 * 2 ** 20;
+const SYSTEM_DISK_STOP_BYTES = 8 * 2 ** 20;
 
 /** True if nothing sets the host's clock: no time service, and nothing at boot. */
 const isClockUnattended = ({ facts: { clock } }: HostView): boolean =>
@@ -38,7 +38,7 @@ const isClockUnattended = ({ facts: { clock } }: HostView): boolean =>
 
 export const checkClocks: Check = ({ hosts, state }) => {
   const referenceClock = findTrueClock(hosts.map(({ facts }) => facts.clock));
-  // `getClockError` gives 0 for a clock that is within the tolerance.
+  // The controller is the computer that runs etcd-wizard. `getClockError` gives 0 for a clock within the tolerance.
   const controllerOffsetMs = getClockError(CONTROLLER_CLOCK, referenceClock, SKEW_STOP_MS);
   // Only a note: a container needs no time service, since its machine keeps the clock.
   const unattended = state === 'new' ? hosts.filter(isClockUnattended) : [];
@@ -57,7 +57,7 @@ export const checkClocks: Check = ({ hosts, state }) => {
   ];
 };
 
-/** The controller is the computer that runs etcd-wizard. */
+/** @param offsetMs how far this computer's clock is ahead of the hosts'; negative if it is behind */
 function stopForControllerClock(hosts: readonly HostView[], offsetMs: number): Findings {
   const synchronizedHosts = hosts.filter(({ facts }) => facts.clock.synchronised === true);
   const reason =
@@ -91,7 +91,8 @@ function checkSkew({ name, facts }: HostView, referenceClock: ClockReading): Fin
     referenceClock === CONTROLLER_CLOCK
       ? t`${name}’s clock is ${formatDuration(offsetMs)} ${direction} this computer’s clock.`
       : t`${name}’s clock is ${formatDuration(offsetMs)} ${direction} the other clocks.`;
-  if (getClockError(facts.clock, referenceClock, SKEW_STOP_MS) !== 0)
+  const exceedsStopLimit = getClockError(facts.clock, referenceClock, SKEW_STOP_MS) !== 0;
+  if (exceedsStopLimit)
     return stop('clock-skew', [name], {
       what,
       why:
@@ -128,6 +129,7 @@ export const checkFileSystems: Check = ({ input, hosts }) =>
     ];
     const isInMemory = dataType === 'tmpfs' || dataType === 'ramfs';
     const reportOnHost = isInMemory ? stop : warn;
+    // The embedded cluster of `try` is only a trial on this computer, so a note is enough.
     const report = input.embedded ? note : reportOnHost;
     if (isVolatile(dataType))
       return report('volatile-data', [name], {
@@ -152,7 +154,8 @@ export const checkWriteAccess: Check = ({ hosts }) =>
     const needed = [posix.dirname(layout.confFile), ...dataFolders, ...(needsPackage ? [PACKAGE_FOLDER] : [])];
     const readOnlyPaths = needed.filter((path) => facts.mounts.some((mount) => mount.path === path && mount.readOnly));
     if (readOnlyPaths.length === 0) return [];
-    // A running member without changes only needs to write its data.
+    // An existing member keeps working while its data folders are writable. `listUnwritable` finds the warnings that
+    // matter because the plan writes files to that host.
     const report = hasStarted && !dataFolders.some((path) => readOnlyPaths.includes(path)) ? warn : stop;
     return report(READ_ONLY, [name], {
       what: t`Cannot write to ${formatList(readOnlyPaths)} on ${name}: ${pluralize(readOnlyPaths.length, t`its file system is`, t`their file systems are`)} read-only.`,
@@ -190,16 +193,16 @@ export const checkDiskSpace: Check = ({ hosts }) =>
   hosts.flatMap(({ name, facts, layout, hasStarted }) => {
     const findMount = (path: string) => facts.mounts.find((mount) => mount.path === path);
     const system = findMount(posix.dirname(layout.confFile)) ?? findMount('/');
-    if (system && system.availableBytes < SYSTEM_DISK_STOP)
+    if (system && system.availableBytes < SYSTEM_DISK_STOP_BYTES)
       return stop(DISK_FULL, [name], {
         what: t`${name} has ${formatBytes(system.availableBytes)} free on the file system of ${system.path}.`,
         why: t`Configuration, certificates and backups would not fit.`,
         remedy: adviseOnFreeSpace(facts, system.path),
       });
     const data = findMount(layout.dataDir);
-    if (data === undefined || data.availableBytes >= DISK_WARN) return [];
-    // Stopping would not help a member that already runs.
-    const report = data.availableBytes < DISK_STOP && !hasStarted ? stop : warn;
+    if (data === undefined || data.availableBytes >= DISK_WARN_BYTES) return [];
+    // Blocking the plan would not help a member that has data already.
+    const report = data.availableBytes < DISK_STOP_BYTES && !hasStarted ? stop : warn;
     return report(DISK_SPACE, [name], {
       what: t`${name} has ${formatBytes(data.availableBytes)} free for ${layout.dataDir}.`,
       why: t`etcd’s database can grow to 2 GiB unless quota-backend-bytes sets another limit; when space runs out, etcd stops accepting writes.`,

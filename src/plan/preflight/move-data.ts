@@ -1,5 +1,5 @@
 /**
- * Prints the commands that move the data of a cluster's only member to the profile's new data directory. Every plan
+ * Builds the commands that move the data of a cluster's only member to the profile's new data directory. Every plan
  * that changes that directory shows them. They overwrite nothing: the target must be empty, and the old copy stays.
  */
 
@@ -14,9 +14,10 @@ import type { HostView } from '../view.ts';
 /** The configuration changes last, so etcd starts with all its data wherever the commands are interrupted. */
 export function adviseDataMove(view: HostView, profileArg: string): string[] {
   const { host, layout, runtime, facts, current } = view;
+  // `waitingFile` is where a static pod's manifest lies while the pod is stopped. Services have none.
   const { dataDir: to, confFile, waitingFile } = layout;
   const from = current?.ETCD_DATA_DIR ?? to;
-  // Nothing to advise for unusual paths: the old one comes from the host, and both become part of a script for sed.
+  // Paths with special characters get no commands, because both paths go unquoted into the shell and into sed.
   if (from === to || ![from, to].every(isPlainPath)) return [];
   const replay = `etcd-wizard replay ${profileArg}`;
   const target = facts.dataDirs[to];
@@ -28,13 +29,14 @@ export function adviseDataMove(view: HostView, profileArg: string): string[] {
     `mkdir -p ${to}`,
     // Fails if the line is run again, before it could overwrite newer data.
     `mkdir ${to}/member`,
-    // Without a configuration file there is nothing to stop: a stopped pod's manifest is parked at `waitingFile`.
+    // A missing configuration file means that the pod is stopped already.
     ...(configuration === undefined ? [] : runtime.listStopCommands(layout)),
     // flock waits for etcd to release its database, since a pod stops only some time after the stop command.
     `flock ${from}/member/snap/db cp -a ${from}/member ${to}`,
     'sync',
     `sed -i /${setting}/s,${from},${to}, ${waitingFile ?? confFile}`,
   ];
+  // Disks that the member's present configuration expects, but that are not mounted.
   const missing = listMissingFormerDisks(view);
   return [
     missing.length > 0
@@ -50,9 +52,9 @@ export function adviseDataMove(view: HostView, profileArg: string): string[] {
  * down if the replay after it were refused.
  */
 export function withoutBlockedMove(findings: PreflightFinding[]): PreflightFinding[] {
-  const isMove = ({ id }: PreflightFinding) => id === 'data-dir-changed';
-  if (findings.every((each) => each.severity !== 'stop' || isMove(each))) return findings;
+  const isDataDirChange = ({ id }: PreflightFinding) => id === 'data-dir-changed';
+  if (findings.every((each) => each.severity !== 'stop' || isDataDirChange(each))) return findings;
   const wait = t`To move the data, first fix the other problems of this plan.`;
-  // The last line says how to cancel the change.
-  return findings.map((each) => (isMove(each) ? { ...each, remedy: [wait, ...each.remedy.slice(-1)] } : each));
+  // The remedy's last line stays: it says how to cancel the change.
+  return findings.map((each) => (isDataDirChange(each) ? { ...each, remedy: [wait, ...each.remedy.slice(-1)] } : each));
 }

@@ -11,9 +11,10 @@ import type { Check } from './check.ts';
 export const listSilentHosts = ({ input: { unreachable, observed } }: ClusterView): string[] =>
   unreachable.flatMap(({ host, what }) => (what === undefined && !observed?.serving.includes(host) ? host : []));
 
-/** The other member that answers at this host's address. */
+/** The name of another member that answers at this host's address; undefined if there is none. */
 function findOccupant({ input, hosts }: ClusterView, host: string): string | undefined {
   const view = hosts.find(({ name, hasStarted }) => name === host && hasStarted);
+  // The name comes from the host's configuration (`current`), else from the SSH host key that was presented.
   const answeringName = view?.current?.ETCD_NAME ?? input.unreachable.find((each) => each.host === host)?.answersAs;
   // If that member is at its own address, too, its settings or its disk were only copied.
   if (hosts.some(({ name, current }) => name === answeringName && current?.ETCD_NAME === answeringName))
@@ -22,8 +23,8 @@ function findOccupant({ input, hosts }: ClusterView, host: string): string | und
 }
 
 /**
- * The `member update` command for these addresses. A move that is blocked has not saved the user's addresses yet, so
- * the command repeats them.
+ * The `member update` command for these addresses. If the blocked run is itself a `member update` (a "move"), it has
+ * not saved the addresses that the user gave it, so the command repeats them.
  */
 export function formatCorrectedMove({ input, profileArg }: ClusterView, addresses: Record<string, string>): string {
   const hostsOfThisMove = isMove(input) ? input.profile.hosts : [];
@@ -44,8 +45,8 @@ export const checkMovedHosts: Check = (cluster) => {
     foundAddresses,
   );
   const others = cluster.serves ? 'quorum' : 'no-quorum';
-  // `answersAs` is set if the SSH host key at an address is that of another member.
-  return stop(unreachable.some(({ answersAs }) => answersAs) ? 'unreachable' : 'name-changed', occupiedHosts, {
+  const isFoundByHostKey = unreachable.some(({ answersAs }) => answersAs);
+  return stop(isFoundByHostKey ? 'unreachable' : 'name-changed', occupiedHosts, {
     what: occupiedHosts
       .map(({ name, address, occupant }) => t`The host at ${address} is ${occupant}, not ${name}.`)
       .join(' '),

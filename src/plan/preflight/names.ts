@@ -23,27 +23,30 @@ export function leadsTo(target: HostView, addresses: readonly string[] = []): bo
   );
 }
 
-/** Whether, on the first host, a name resolves to `target` now, but not after cloud-init has rewritten /etc/hosts. */
+/**
+ * Whether a name resolves to `target` now, but not after cloud-init has rewritten /etc/hosts. The first argument is the
+ * host that looks the name up.
+ */
 export const isLostAtBoot = ({ facts }: HostView, target: HostView, name: string): boolean =>
   leadsTo(target, facts.resolves[name]) && !leadsTo(target, resolveAfterBoot(facts, name));
 
-const listTemplates = (views: readonly HostView[]): string[] =>
+const listCloudInitTemplates = (views: readonly HostView[]): string[] =>
   unique(views.flatMap(({ facts }) => facts.cloudInit?.template.path ?? []));
 
 /** Lines to append to any advice to edit /etc/hosts by hand on these hosts. */
 export const adviseOnCloudInit = (views: readonly HostView[]): string[] =>
-  listTemplates(views).map(
+  listCloudInitTemplates(views).map(
     (path) => t`cloud-init rewrites /etc/hosts at every boot, so make the same change in ${path}.`,
   );
 
-const offerInstall = (profileArg: string): string[] => [
+const adviseManagedHostsFile = (profileArg: string): string[] => [
   t`Or let the wizard manage the names in /etc/hosts on all members:`,
   `etcd-wizard handoff dns ${profileArg} --install-hosts`,
 ];
 
 /**
- * The records that any host lacks. Every finding lists all of them, so that the findings merge and the advice is shown
- * once.
+ * A line "address name" for each name that some host cannot resolve. Every finding lists all of them, so that the
+ * findings have identical advice, which is then shown only once.
  */
 const listMissingRecords = (views: readonly HostView[]): string[] =>
   views.flatMap(({ host: { address, dnsNames } }) =>
@@ -53,10 +56,10 @@ const listMissingRecords = (views: readonly HostView[]): string[] =>
   );
 
 /**
- * The corrected line for /etc/hosts. It keeps the host's own names, which the line had before, because sudo looks them
- * up.
+ * The line for /etc/hosts that replaces a mapping to a loopback address. It includes the long and the short hostname,
+ * because sudo looks them up.
  */
-const formatOwnLine = ({ host, facts }: HostView, name: string): string =>
+const formatHostsFileLine = ({ host, facts }: HostView, name: string): string =>
   unique([host.address, name, facts.hostname.toLowerCase(), getShortHostname(facts)]).join(' ');
 
 /**
@@ -103,24 +106,24 @@ export const checkNameResolution: Check = ({ input: { profile }, hosts, profileA
           const resolvedAddresses = (view.facts.resolves[name] ?? []).map(normalizeIp);
           if (resolvedAddresses.length === 0 || leadsTo(target, resolvedAddresses)) return [];
           const unusedAddresses = listUnusedAddresses(target, hosts, resolvedAddresses);
-          // An existing cluster works with such a record, and a stop would block its renewals.
-          const reportWrong = unusedAddresses.length > 0 && state !== 'new' ? warn : report;
+          // An existing cluster works despite unused addresses, so they only warn: a stop would block its renewals.
+          const reportWrongAddress = unusedAddresses.length > 0 && state !== 'new' ? warn : report;
           if (view === target && resolvedAddresses.some(isLoopback) && !isLoopback(wanted))
-            return reportWrong('name-loopback', [target], {
+            return reportWrongAddress('name-loopback', [target], {
               what: t`On ${target.name}, its own name ${name} resolves to ${formatList(resolvedAddresses)}.`,
               why: t`Debian’s installer maps the hostname to 127.0.1.1 in /etc/hosts; etcd does not listen on that address.`,
               remedy: [
                 t`Change that line in /etc/hosts on ${target.name} to:`,
-                formatOwnLine(target, name),
+                formatHostsFileLine(target, name),
                 ...adviseOnCloudInit([view]),
-                ...offerInstall(profileArg),
+                ...adviseManagedHostsFile(profileArg),
               ],
             });
           if (unusedAddresses.length > 0)
-            return reportWrong('name-elsewhere', [view], {
+            return reportWrongAddress('name-elsewhere', [view], {
               what: t`On ${view.name}, ${name} also resolves to ${formatList(unusedAddresses)}, which ${target.name} does not have.`,
               why: t`Connections to ${target.name} may be slow, or reach the wrong host.`,
-              remedy: [t`Remove the outdated DNS record or line in /etc/hosts.`, ...offerInstall(profileArg)],
+              remedy: [t`Remove the outdated DNS record or line in /etc/hosts.`, ...adviseManagedHostsFile(profileArg)],
             });
           return report('name-elsewhere', [view], {
             what: t`On ${view.name}, ${name} resolves to ${formatList(resolvedAddresses)}, not ${address}.`,
@@ -131,7 +134,7 @@ export const checkNameResolution: Check = ({ input: { profile }, hosts, profileA
               t`Change the DNS record or the line in /etc/hosts to:`,
               record,
               ...adviseOnCloudInit([view]),
-              ...offerInstall(profileArg),
+              ...adviseManagedHostsFile(profileArg),
             ],
           });
         }),
@@ -163,7 +166,7 @@ export const checkNamesAfterBoot: Check = ({ input: { profile }, hosts, profileA
         ? t`cloud-init rewrites /etc/hosts at every boot and discards manual changes. Members use these names to connect to each other.`
         : t`cloud-init rewrites /etc/hosts at every boot and discards manual changes.`,
     remedy: [
-      t`Repeat your changes in ${formatList(listTemplates(views))}, or let the wizard write the names there:`,
+      t`Repeat your changes in ${formatList(listCloudInitTemplates(views))}, or let the wizard write the names there:`,
       `etcd-wizard handoff dns ${profileArg} --install-hosts`,
     ],
   });
@@ -183,7 +186,7 @@ export const checkMulticastNames: Check = ({ input: { profile }, hosts, profileA
     why: t`These names usually rely on multicast DNS, which etcd’s resolver does not use: the host can resolve them, but etcd cannot.`,
     remedy: [
       t`Use names from a DNS server or from /etc/hosts, or set addressing: ip in the profile.`,
-      ...offerInstall(profileArg),
+      ...adviseManagedHostsFile(profileArg),
     ],
   });
 };

@@ -13,6 +13,7 @@ import type { Check } from './check.ts';
 
 export const PORT_IN_USE = 'port-in-use';
 
+/** Checks that each host has the address that the profile gives it, and not only by a DHCP lease. */
 export const checkOwnAddress: Check = ({ hosts }) =>
   hosts.flatMap(({ name, host, facts }) => {
     const entry = facts.addresses.find(({ address }) => normalizeIp(address) === normalizeIp(host.address));
@@ -41,26 +42,26 @@ export const checkDuplicates: Check = ({ hosts }) =>
   hosts.map((view, index) => {
     const { name, host, facts } = view;
     const earlier = hosts.slice(0, index);
-    const sameAddress = earlier.find((each) => normalizeIp(each.host.address) === normalizeIp(host.address));
-    if (sameAddress)
-      return stop('duplicate-address', [sameAddress, view], {
-        what: t`${sameAddress.name} and ${name} have the same address ${host.address}.`,
+    const hostWithSameAddress = earlier.find((each) => normalizeIp(each.host.address) === normalizeIp(host.address));
+    if (hostWithSameAddress)
+      return stop('duplicate-address', [hostWithSameAddress, view], {
+        what: t`${hostWithSameAddress.name} and ${name} have the same address ${host.address}.`,
         why: t`They would be the same host and share one set of files.`,
         remedy: [t`Fix hosts in the profile. To try a cluster on a single machine:`, 'etcd-wizard try'],
       });
-    const sameMachineId = earlier.find(
+    const hostWithSameId = earlier.find(
       (each) => facts.machineId !== undefined && each.facts.machineId === facts.machineId,
     );
-    if (sameMachineId === undefined) return [];
+    if (hostWithSameId === undefined) return [];
     // Copies of one SD card share the machine ID and the host name, but not their addresses.
-    if (sameMachineId.facts.hostname === facts.hostname && formatAddresses(sameMachineId) === formatAddresses(view))
-      return stop('same-machine', [sameMachineId, view], {
-        what: t`${sameMachineId.name} and ${name} are the same machine (${facts.hostname}).`,
+    if (hostWithSameId.facts.hostname === facts.hostname && formatAddresses(hostWithSameId) === formatAddresses(view))
+      return stop('same-machine', [hostWithSameId, view], {
+        what: t`${hostWithSameId.name} and ${name} are the same machine (${facts.hostname}).`,
         why: t`Both SSH connections reached a host with the same name and machine ID.`,
         remedy: [t`Fix address or ssh.host for one of them in the profile.`],
       });
-    return warn('duplicate-machine-id', [sameMachineId, view], {
-      what: t`${sameMachineId.name} and ${name} have the same machine ID.`,
+    return warn('duplicate-machine-id', [hostWithSameId, view], {
+      what: t`${hostWithSameId.name} and ${name} have the same machine ID.`,
       why: t`One was cloned from the other: they may get the same DHCP address, and their logs look alike.`,
       remedy: [
         t`Give ${name} a new machine ID and reboot it:`,
@@ -72,6 +73,7 @@ export const checkDuplicates: Check = ({ hosts }) =>
 export const checkPorts: Check = ({ input, hosts }) =>
   hosts.flatMap((view) => {
     const { name, facts, host, member } = view;
+    // `process` is the member's etcd, and `foreign` has every other etcd on the host.
     const etcdProcesses = [...view.foreign, ...(view.process ? [view.process] : [])];
     // Our own etcd is expected to listen, and a foreign one has a finding of its own.
     const isEtcdListener = ({ pid, process }: { pid?: number; process?: string }) =>
@@ -145,13 +147,16 @@ export const checkMemberCount: Check = ({ input: { profile, allowed, observed },
   const count = profile.hosts.length;
   const tolerance = Math.floor((count - 1) / 2);
   const changesMembers = allowed.joining !== undefined || allowed.leaving !== undefined;
+  // If no member answers, the cluster is assumed to have the profile's size.
+  const presentCount = observed?.members.length || count;
   // True if this run decides the number of members, which is when advice on it helps.
-  const decidesCount = state === 'new' || changesMembers || (observed?.members.length || count) !== count;
+  const decidesCount = state === 'new' || changesMembers || presentCount !== count;
   if (count === 1) {
     const finding = note('one-member', [], {
       what: t`One member: there is no failover if it goes down.`,
       why: t`Three members tolerate one failure.`,
     });
+    // An accepted finding appears only in JSON and with --diff.
     return decidesCount ? finding : { ...finding, isAccepted: true };
   }
   if (count % 2 === 0 && decidesCount)

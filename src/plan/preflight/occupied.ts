@@ -22,7 +22,7 @@ import type { Check } from './check.ts';
 export const formatTakeOver = (cluster: ClusterView, hosts: readonly string[]) =>
   formatRetry(cluster.input.allowed.takeOverCommand ?? getReplayCommand(cluster), { '--take-over': hosts });
 
-/** The other cluster of etcd-wizard that a process belongs to; undefined for any other etcd. */
+/** If the process is a member of another cluster that etcd-wizard has set up, that cluster's name; else undefined. */
 const findOtherCluster = ({ input: { profile } }: ClusterView, view: HostView, process: EtcdProcess) =>
   view.configuredCluster !== profile.name &&
   getServiceName(process) === view.layout.serviceName &&
@@ -42,6 +42,7 @@ const formatLogin = ({ host, facts }: HostView): string => `${facts.user}@${host
 
 export const checkForeignEtcd: Check = (cluster) => {
   const { hosts } = cluster;
+  // The first host whose foreign etcd runs as a service that etcd-wizard did not set up.
   const adoptable = hosts.find((view) =>
     view.foreign.some((each) => needsConsent(each) && findOtherCluster(cluster, view, each) === undefined),
   );
@@ -71,7 +72,7 @@ export const checkForeignEtcd: Check = (cluster) => {
           why: t`You passed this host to --take-over. Its data is kept.`,
           isLoss: true,
         });
-      // Another check reports all hosts of that cluster together.
+      // `checkRunningClusters` reports all hosts of that cluster together.
       if (otherCluster !== undefined) return [];
       return stop('foreign-etcd', [name], {
         what: t`Another etcd is running on ${name} (${label(service)}, data in ${data}).`,
@@ -81,7 +82,7 @@ export const checkForeignEtcd: Check = (cluster) => {
             : t`It holds ${formatCount(process.keyCount, 'key')} and may still be in use.`,
         remedy: [
           t`If it belongs to a cluster that you use, adopt that cluster into its own profile; it keeps running with all its data:`,
-          // One member is enough; the same command in all findings is shown once.
+          // `adopt` needs only one host. All findings name the same one, so that the command is shown only once.
           `etcd-wizard adopt ${quote(formatLogin(adoptable ?? view))}`,
           t`If it is no longer needed, confirm stopping it; its data is kept:`,
           formatTakeOver(cluster, listTakeOverHosts(hosts)),
@@ -112,9 +113,10 @@ export const checkRunningClusters: Check = (cluster) => {
   );
 };
 
+/** Reports the configuration of another cluster on a host where no etcd of that cluster runs. */
 export const checkOtherClusters: Check = (cluster) =>
   cluster.hosts.flatMap(({ name, configuredCluster, foreign, takeOver: isTakenOver, layout }) => {
-    // A running one is reported as a foreign etcd.
+    // A host with a foreign etcd process is left to `checkForeignEtcd` and `checkRunningClusters`.
     if (configuredCluster === undefined || configuredCluster === cluster.input.profile.name || foreign.length > 0)
       return [];
     return (isTakenOver ? warn : stop)('other-cluster', [name], {
@@ -141,7 +143,8 @@ export const checkLeftoverData: Check = (cluster) =>
     const what = t`${layout.dataDir} on ${name} contains ${hasEtcdData ? t`etcd data` : t`files`}, but the host has no configuration for this cluster.`;
     // A joining host needs no finding if the user has allowed the take-over, or if the data is from an interrupted
     // restore, which this run repeats.
-    if (view.newcomer && (view.takeOver || cluster.input.state.restore?.exchanges)) return [];
+    const isFromInterruptedRestore = cluster.input.state.restore?.exchanges;
+    if (view.newcomer && (view.takeOver || isFromInterruptedRestore)) return [];
     if (view.takeOver)
       return warn('left-over-data', [name], {
         what,
@@ -157,7 +160,10 @@ export const checkLeftoverData: Check = (cluster) =>
     });
   });
 
-/** True for a CA file that the user put in place, as kubeadm's users do. Until the CA is examined, any file may be the right one. */
+/**
+ * Whether the file already has the CA that members are to trust, as when a kubeadm user has put it there. While an
+ * external CA's certificate is not known yet (`hasTrustedCa` gives undefined), any file is assumed to be right.
+ */
 const isUserCa = (cluster: ClusterView, view: HostView, path: string) =>
   cluster.anchors.some(
     (anchor) =>
@@ -170,6 +176,7 @@ export const checkConflictingFiles: Check = (cluster) => {
   const { input, hosts } = cluster;
   return hosts.flatMap((view) => {
     const { name, isOurs, hasFormerFiles, facts, layout, configuredCluster, takeOver: isTakenOver } = view;
+    // The wizard wrote the files of such a host: for this cluster, under an earlier CA, or for another cluster.
     if (isOurs || hasFormerFiles || configuredCluster !== undefined) return [];
     const ourPaths = [
       layout.confFile,

@@ -17,10 +17,11 @@ const usesInstalledEtcd = ({ needsPackage, archive, runtime }: HostView): boolea
 export const checkPackageRelease: Check = (cluster) => {
   const { input, hosts, state } = cluster;
   if (isRenewal(input)) return [];
-  const affected = hosts.filter(
+  // Hosts that get the package in this run (`needsPackage`), or bring an installed etcd into a new cluster.
+  const hostsToRate = hosts.filter(
     (view) => view.version !== undefined && (view.needsPackage || (state === 'new' && usesInstalledEtcd(view))),
   );
-  return [...groupBy(affected, ({ version = '' }) => version)].map(([version, members]) => {
+  return [...groupBy(hostsToRate, ({ version = '' }) => version)].map(([version, members]) => {
     const rating = rateForNewCluster(version, input.profile.hosts.length);
     if (!rating.isRecommended) return warnOfRelease(cluster, members, rating);
     const installingHosts = members.filter(({ needsPackage }) => needsPackage);
@@ -57,6 +58,7 @@ function warnOfRelease(cluster: ClusterView, members: readonly HostView[], ratin
   const report = (cause: string, why: string, remedy: string[]) =>
     warn('package-release', members, { what: `${problem} ${cause}`, why, remedy });
   const target = toUpgradeTarget(cluster);
+  // No official release runs on these hosts' architecture.
   if (target.packageOnlyHosts.length > 0)
     return report(t`These hosts can only use the distribution’s package.`, harm, [
       t`Official etcd releases are 64-bit only. For a newer version, install a 64-bit or newer operating system.`,

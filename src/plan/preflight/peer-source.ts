@@ -22,13 +22,14 @@ import type { Check } from './check.ts';
 import { adviseOnCloudInit } from './names.ts';
 
 /** The flag that turns off etcd's check of source addresses. Before etcd 3.6 it has the prefix "experimental-". */
-const SKIP_CHECK = 'peer-skip-client-san-verification';
+const SKIP_SAN_CHECK_FLAG = 'peer-skip-client-san-verification';
 
 /** Connections between members that would be rejected with the certificates that the profile asks for. */
 export function listRefusedSources({ input, hosts }: ClusterView): UnexpectedSource[] {
   const { profile, facts } = input;
-  const disablesCheck = ([flag, value]: [string, unknown]) => flag.endsWith(SKIP_CHECK) && String(value) === 'true';
-  // During a move, certificates have both addresses.
+  const disablesCheck = ([flag, value]: [string, unknown]) =>
+    flag.endsWith(SKIP_SAN_CHECK_FLAG) && String(value) === 'true';
+  // While `member update` (a "move") is unfinished, certificates have both the old and the new address.
   if (input.allowed.isMidMove) return [];
   if (input.embedded || Object.entries(profile.etcd.extraArgs).some(disablesCheck)) return [];
   return findUnexpectedSources(profile, facts).filter(({ from, to, address }) => {
@@ -36,8 +37,8 @@ export function listRefusedSources({ input, hosts }: ClusterView): UnexpectedSou
     // An old address that the host holds only for the duration of a move.
     if (view && isBorrowed(view, address)) return false;
     const receiverFacts = facts.find(({ host }) => host === to);
-    const pair = view?.layout.certificates.peer;
-    const presentCertificate = pair && inspectFile(input, view.facts.files[pair.cert]);
+    const peerFiles = view?.layout.certificates.peer;
+    const presentCertificate = peerFiles && inspectFile(input, view.facts.files[peerFiles.cert]);
     const wantedNames = listLeafSpecs(profile).find(({ id }) => id === `${from}/peer`)?.dnsNames ?? [];
     return (
       receiverFacts !== undefined &&
@@ -49,16 +50,20 @@ export function listRefusedSources({ input, hosts }: ClusterView): UnexpectedSou
   });
 }
 
-/** A member that already runs at its address keeps its open connections. One that starts there or moves there has none. */
+/**
+ * Whether this run makes the member open new connections to its peers, which they would reject. A member that already
+ * runs at its address keeps its open ones.
+ */
 function needsNewConnections(cluster: ClusterView, name: string): boolean {
   const { input, hosts, state } = cluster;
   if (state === 'new' || input.allowed.joining?.includes(name)) return true;
   const view = hosts.find((each) => each.name === name);
   if (view === undefined || !isMove(input)) return false;
+  // The member moves, but its host still has the old address, so the member may still be running there.
   return listOldHosts(cluster, view).some((old) => hasAddress(view, old));
 }
 
-/** One command for all members, since they reject each other until the last one has moved. */
+/** Advises `member update` for all members at once, since they reject each other until the last one has moved. */
 function adviseMove({ profileArg, hosts }: ClusterView, refused: readonly UnexpectedSource[]): string[] {
   const members = hosts.filter(({ hasStarted }) => hasStarted).map(({ name }) => name);
   const moves = new Map(
@@ -91,14 +96,15 @@ const checkRefusedSources: Check = (cluster) => {
   const { profile } = input;
   const refused = listRefusedSources(cluster);
   // One finding for each sender and source address.
-  const pairs = new Map(refused.map((each) => [`${each.from} ${each.address}`, each]));
-  return [...pairs.values()].map(({ from, address }) => {
+  const bySenderAndAddress = new Map(refused.map((each) => [`${each.from} ${each.address}`, each]));
+  return [...bySenderAndAddress.values()].map(({ from, address }) => {
     const rejectingMembers = refused
       .filter((each) => each.from === from && each.address === address)
       .map(({ to }) => to);
     const sender = profile.hosts.find(({ name }) => name === from);
     const name = sender?.dnsNames[0];
     const report = needsNewConnections(cluster, from) ? stop : warn;
+    // Moving helps only an existing member, and only if each rejected sender uses one source address for all its peers.
     const canMove = hasOneSourceEach(profile, refused) && hosts.some((view) => view.name === from && view.hasStarted);
     const view = hosts.find((each) => each.name === from);
     const temporaryAddressAdvice = view && adviseOnTemporary(view.host, view.facts, address);

@@ -1,4 +1,4 @@
-/** Checks for known faults of etcd's releases: of the one that members get, and of the present one while members change. */
+/** Checks for known bugs in the etcd release that members get or run. */
 
 import { groupBy } from '../../base/group.ts';
 import { t } from '../../base/language.ts';
@@ -16,8 +16,10 @@ import type { Check } from './check.ts';
  * choose the release of a package or an image here.
  */
 export const checkRelease: Check = ({ input, hosts }) => {
+  // Renewals and narrow operations, such as a member change, choose no release. A rollback has no choice either.
   if (isRenewal(input) || postponesOtherWork(input) || input.allowed.undoesUpgrade) return [];
   const switchingHosts = hosts.filter((view) => {
+    // `needsSwitch`: the host has yet to activate the archive's version.
     const { needsSwitch, version } = view.archive ?? {};
     // An upgrade that is refused has its own finding, which already names another release.
     return needsSwitch && version && findUpgradeProblem(getPresentVersion(view) ?? version, version) === undefined;

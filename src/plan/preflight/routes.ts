@@ -39,7 +39,8 @@ function reportBlocked(cluster: ClusterView, member: Member, failed: readonly Di
   const { name, clientPort, peerPort } = member;
   const sources = unique(failed.map(({ from }) => from)).sort();
   const ports = unique(failed.map(({ port }) => String(port === 'client' ? clientPort : peerPort))).sort();
-  // A firewall that rejects packets causes "no route to host".
+  // The host's firewall can explain a timeout and "no route to host", but not a name that does not resolve. If it
+  // applies, its `why` and `remedy` replace the general ones below.
   const firewall = first.outcome !== 'unresolved' && describeFirewall(cluster, name);
   return stop('blocked', [...sources, name], {
     what: t`${formatList(sources)} cannot reach ${name} on TCP ${formatList(ports)}: ${FAILURES[first.outcome]}.`,
@@ -56,16 +57,18 @@ function reportBlocked(cluster: ClusterView, member: Member, failed: readonly Di
 
 export const checkRoutes: Check = (cluster) => {
   const { dials, profile, observed } = cluster.input;
+  // In a dial, "controller" stands for the computer that runs etcd-wizard.
   const failedDials = dials.filter(({ outcome }) => outcome in FAILURES);
-  const listBlocked = (name: string) => failedDials.filter(({ from, to }) => to === name && from !== 'controller');
+  const listFailedMemberDials = (name: string) =>
+    failedDials.filter(({ from, to }) => to === name && from !== 'controller');
   const uncheckedHosts = unique(dials.flatMap(({ from, outcome }) => (outcome === 'unchecked' ? from : [])));
-  // "controller" is the computer that runs etcd-wizard.
   const closedToController = unique(failedDials.flatMap(({ from, to }) => (from === 'controller' ? to : [])));
-  const noRoute = closedToController.filter((name) => describeFirewall(cluster, name) === undefined);
+  // Hosts whose firewall may be the cause get a warning with advice. The others share one note.
+  const hostsWithoutRoute = closedToController.filter((name) => describeFirewall(cluster, name) === undefined);
   return [
     listMembers(profile).map((member) => {
       const { name } = member;
-      if (listBlocked(name).length > 0) return reportBlocked(cluster, member, listBlocked(name));
+      if (listFailedMemberDials(name).length > 0) return reportBlocked(cluster, member, listFailedMemberDials(name));
       // A member that answered only through an SSH tunnel cannot be reached directly either.
       const isClosed = closedToController.includes(name) || observed?.viaSsh?.includes(name);
       const firewall = isClosed && describeFirewall(cluster, name);
@@ -77,9 +80,9 @@ export const checkRoutes: Check = (cluster) => {
         what: t`Whether ${formatList(uncheckedHosts, t`reaches`, t`reach`)} the other members is not checked in advance.`,
         why: t`The SSH server does not allow forwarding (AllowTcpForwarding no), and the host has no tool that can test the connection.`,
       }),
-    noRoute.length > 0 &&
-      note('controller-no-route', noRoute, {
-        what: t`This computer has no direct route to ${formatList(noRoute)}’s etcd ports.`,
+    hostsWithoutRoute.length > 0 &&
+      note('controller-no-route', hostsWithoutRoute, {
+        what: t`This computer has no direct route to ${formatList(hostsWithoutRoute)}’s etcd ports.`,
         why: t`Health checks and the final verification use the SSH connections instead. Clients on this computer cannot reach those ports either.`,
       }),
   ];

@@ -23,6 +23,9 @@ export const UNKNOWN_FLAG = 'unknown-flag';
 export const FLAG_VALUE = 'flag-value';
 export const FLAG_TWICE = 'flag-twice';
 
+/** Whether the host's package manager is supported and offers etcd. */
+const canInstallPackage = ({ facts }: HostView) => getEtcdPackages(facts.package.manager) && hasEtcdPackage(facts);
+
 export const checkInstallation: Check = ({ input: { profile }, hosts }) => {
   const { install, version: wantedVersion } = profile.etcd;
   const hostsWithBinary = hosts.filter(({ runtime }) => !runtime.runsImage);
@@ -56,11 +59,7 @@ export const checkInstallation: Check = ({ input: { profile }, hosts }) => {
         why: t`The profile says it is already installed (etcd.install: present).`,
         remedy: [t`Install etcd yourself, or set etcd.install to package to install the package.`],
       }),
-    ...hosts
-      .filter(
-        (view) => view.needsPackage && !(getEtcdPackages(view.facts.package.manager) && hasEtcdPackage(view.facts)),
-      )
-      .map(reportNoPackage),
+    ...hosts.filter((view) => view.needsPackage && !canInstallPackage(view)).map(reportNoPackage),
     [...groupBy(hostsWithOtherVersion, ({ version, needsPackage }) => `${version} ${needsPackage}`).values()].map(
       (views) => {
         const fromPackage = views[0]?.needsPackage;
@@ -120,12 +119,12 @@ function reportNoPackage({ name, facts }: HostView): PreflightFinding {
 }
 
 export const checkVersions: Check = ({ hosts }) => {
-  const known = hosts.flatMap(({ name, version }) => (version === undefined ? [] : [{ name, version }]));
-  const distance = compareMembers(known.map(({ version }) => version));
+  const knownVersions = hosts.flatMap(({ name, version }) => (version === undefined ? [] : [{ name, version }]));
+  const distance = compareMembers(knownVersions.map(({ version }) => version));
   if (distance === 'equal') return [];
   const report = distance === 'too-far' ? stop : warn;
-  return report(VERSION_MIX, known, {
-    what: t`The hosts have different etcd versions: ${formatList(known.map(({ name, version }) => `${name} ${getMinorVersion(version)}`))}.`,
+  return report(VERSION_MIX, knownVersions, {
+    what: t`The hosts have different etcd versions: ${formatList(knownVersions.map(({ name, version }) => `${name} ${getMinorVersion(version)}`))}.`,
     why: t`etcd allows members to be one minor version apart, and only during an upgrade.`,
     remedy: [
       t`Install the same etcd on all hosts, from a release archive (etcd.install: archive) or from the same release of one distribution.`,
@@ -133,9 +132,10 @@ export const checkVersions: Check = ({ hosts }) => {
   });
 };
 
-/** etcd ignores unknown variables and keys, but refuses unknown flags. */
-const IGNORED = t`etcd itself would ignore it.`;
-const REFUSED = t`etcd itself would fail to start with it.`;
+// etcd ignores unknown variables and configuration keys, but refuses unknown flags. Which form a setting takes depends
+// on the host's runtime.
+const IGNORED_BY_ETCD = t`etcd itself would ignore it.`;
+const REFUSED_BY_ETCD = t`etcd itself would fail to start with it.`;
 
 export const checkFlags: Check = ({ input: { profile }, hosts }) =>
   Object.entries(profile.etcd.extraArgs).flatMap(([flag, value]) => {
@@ -148,7 +148,7 @@ export const checkFlags: Check = ({ input: { profile }, hosts }) =>
     const isRefused = hosts.some(({ name, runtime }) => runtime.refusesUnknownSettings && name === first.name);
     return stop(UNKNOWN_FLAG, hostsWithoutFlag, {
       what: t`etcd ${first.version} does not recognize etcd.extraArgs.${flag}.`,
-      why: `${first.problem[0]?.toUpperCase()}${first.problem.slice(1)}. ${isRefused ? REFUSED : IGNORED}`,
+      why: `${first.problem[0]?.toUpperCase()}${first.problem.slice(1)}. ${isRefused ? REFUSED_BY_ETCD : IGNORED_BY_ETCD}`,
       remedy: [t`Fix it in the profile.`],
     });
   });
@@ -159,7 +159,7 @@ function checkFlagValue(flag: string, value: string) {
     ? []
     : stop(FLAG_VALUE, [], {
         what: t`etcd does not accept etcd.extraArgs.${flag} as set in the profile.`,
-        why: `${problem}. ${REFUSED}`,
+        why: `${problem}. ${REFUSED_BY_ETCD}`,
         remedy: [t`Fix it in the profile.`],
       });
 }

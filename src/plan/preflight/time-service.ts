@@ -9,7 +9,7 @@ import type { HostView } from '../view.ts';
 
 type Machine = Pick<HostFacts, 'clock' | 'init' | 'package' | 'privilege'>;
 
-/** Enables the present time service, else installs one: on Debian a second one would remove the first. */
+/** Enables the installed time service. Installs one only if there is none, since on Debian that removes the other. */
 export const getInstallCommands = (facts: Machine): string[] =>
   toRootCommands(facts, getInit(facts.init).enableTimeService(facts));
 
@@ -21,10 +21,14 @@ export function getClockCommands(facts: Machine): string[] {
   return toRootCommands(facts, [getInit(facts.init).restartTimeService(unit ?? service)]);
 }
 
-/** Corrects a clock whose time service reaches no server. The difference stays true until the user runs the command. */
-export function getShiftCommands(facts: Machine, offMs: number): string[] {
+/**
+ * Corrects a clock whose time service reaches no server. The command shifts the clock instead of naming a time, so it
+ * is still right when the user runs it later.
+ * @param offsetMs how far the clock is ahead; negative if it is behind
+ */
+export function getShiftCommands(facts: Machine, offsetMs: number): string[] {
   if (facts.clock.synchronised !== false) return [];
-  return toRootCommands(facts, [`date -s "@$(($(date +%s) + ${Math.round(-offMs / 1000)}))"`]);
+  return toRootCommands(facts, [`date -s "@$(($(date +%s) + ${Math.round(-offsetMs / 1000)}))"`]);
 }
 
 export const getTimeServiceChecks = ({ clock: { service } }: Machine): string[] =>

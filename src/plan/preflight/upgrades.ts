@@ -45,12 +45,13 @@ export const checkUpgrades: Check = (cluster) => {
   const { serving: servingMembers = [], storageVersion = [] } = input.observed ?? {};
   const runningVersions = hosts
     .flatMap((view) => (servingMembers.includes(view.name) ? (getPresentVersion(view) ?? []) : []))
+    // The version of the data's format counts like that of a member.
     .concat(storageVersion);
-  // A rollback is possible while a member is down: the leader raises the cluster's version only once it has heard that
-  // of every member (etcdserver, decideClusterVersion).
+  // A rollback is possible while a member is down: the leader raises the cluster's version only once every member has
+  // reported the new version (etcdserver, decideClusterVersion).
   const canRollBack = allowed.undoesUpgrade === true && servingMembers.length < hosts.length;
-  // A restore that has already exchanged the data starts all members together, so the limits of a rolling upgrade do
-  // not apply.
+  // A restore that has begun to replace the data (`exchanges`) starts all members together, so the limits of a rolling
+  // upgrade do not apply.
   const isRestoring = isRestore(input) && input.state.restore?.exchanges === true && !cluster.serves;
   const changes = hosts.flatMap((view): VersionChange[] => {
     const change = findVersionChange(view);
@@ -59,7 +60,9 @@ export const checkUpgrades: Check = (cluster) => {
     const acceptsAnyPatch = view.podVersion !== undefined || allowed.undoesUpgrade === true;
     if (acceptsAnyPatch && getMinorVersion(change.from) === getMinorVersion(change.to)) return [];
     if (isRestoring && compareVersions(change.to, change.from) > 0) return [];
-    const problem = findUpgradeProblem(change.from, change.to, canRollBack ? [change.to] : runningVersions);
+    // In a rollback, the versions that other members run are no obstacle.
+    const clusterVersions = canRollBack ? [change.to] : runningVersions;
+    const problem = findUpgradeProblem(change.from, change.to, clusterVersions);
     return [{ name: view.name, ...change, source: getSource(view), problem }];
   });
   const hasNoUpgrade = changes.length === 0 && hosts.every(({ upgradesPackage }) => !upgradesPackage);
@@ -78,6 +81,7 @@ interface VersionChange {
   from: string;
   to: string;
   source: 'image' | 'package' | 'archive';
+  /** Set if etcd does not allow the change. Its `first` is the version that has to be installed before `to`. */
   problem: ReturnType<typeof findUpgradeProblem>;
 }
 
@@ -149,7 +153,7 @@ function adviseOnSteps(cluster: ClusterView, { from, to, source, problem }: Vers
   const first = problem?.first;
   if (first === undefined) return [t`Follow the official etcd guide for this upgrade.`];
   if (source === 'package') {
-    // Outside of an upgrade, the newer package is installed already.
+    // Unless this run upgrades the packages, the newer package is installed already and only waits for a restart.
     const caution = isPackageUpgrade(cluster.input)
       ? []
       : [t`Until then, do not restart these hosts: etcd ${to} would start.`];
@@ -165,6 +169,7 @@ function adviseOnSteps(cluster: ClusterView, { from, to, source, problem }: Vers
   ];
 }
 
+/** Reports a change of minor version that etcd allows. Only authentication on etcd 3.4 can still block it. */
 function checkAllowedChange(cluster: ClusterView, members: Members, { from, to }: VersionChange): Findings {
   const { input, profileArg } = cluster;
   if (getMinorVersion(from) === getMinorVersion(to)) return [];
@@ -173,6 +178,7 @@ function checkAllowedChange(cluster: ClusterView, members: Members, { from, to }
       what: t`${formatList(members, t`goes`, t`go`)} back from etcd ${from} to ${to}, one member at a time.`,
       why: t`The cluster still runs at version ${getMinorVersion(to)}, or has returned to it, and its data is compatible with both versions.`,
     });
+  // `pausesUsers`: the run itself turns authentication off for the upgrade, as it does for users that it manages.
   if (getMinorVersion(from) === '3.4' && input.usesAuth && !pausesUsers(cluster))
     return stop('upgrade-auth', members, {
       what: t`etcd authentication (users and roles) is enabled.`,
