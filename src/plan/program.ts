@@ -34,10 +34,11 @@ const PACKAGE_BINARY = '/usr/bin/etcd';
 export function selectProgram(input: PlanInput, { facts, runtime, goArch, presentImage }: ProgramHost): Program {
   const { profile, embedded } = input;
   const { installed, candidate } = facts.package;
+  // Nothing is installed for a pod, or for the embedded cluster of `try`, which brings its own binary.
   const source = embedded || runtime.runsImage ? undefined : chooseSource(profile, facts);
   const needsPackage = source === 'package' && (installed === undefined || isPackageDamaged(profile, facts));
-  const hasNewerPackage = installed !== undefined && candidate !== undefined && candidate !== installed;
-  const upgradesPackage = isPackageUpgrade(input) && !runtime.runsImage && hasNewerPackage;
+  const offersOtherPackage = installed !== undefined && candidate !== undefined && candidate !== installed;
+  const upgradesPackage = isPackageUpgrade(input) && !runtime.runsImage && offersOtherPackage;
   const archive = source === 'archive' ? inspectHostArchive(input, facts, goArch) : undefined;
   const returnsTo = findRollbackTarget(input, facts);
   const choice = { needsPackage, upgradesPackage, archive, returnsTo };

@@ -52,6 +52,7 @@ export function listFactQuestions(
     const adopted = state?.adopted?.[host.name];
     const adoptedCrls = ['client', 'peer'].flatMap((port) => adopted?.settings[`${port}-crl-file`] ?? []);
     const files = unique([...questions.files, ...listTrustFiles(adopted), ...adoptedCrls]);
+    // The checksums of the private keys that this computer has issued to the host.
     const knownKeys = Object.entries(state?.issued ?? {}).flatMap(([id, { keySha256 }]) =>
       id.startsWith(`${host.name}/`) && keySha256 !== '' ? [keySha256] : [],
     );
@@ -67,12 +68,13 @@ function listQuestions(profile: Profile, layouts: readonly Layout[], jobs: reado
   ];
   // The embedded cluster of `try` runs as processes on this computer.
   const isRealHost = layouts.some(({ kind }) => kind !== 'embedded');
-  const needsProgram = isRealHost && !layouts.some((layout) => getRuntime(layout).runsImage);
-  const fromArchive = needsProgram && profile.etcd.install === 'archive';
+  const runsHostBinary = isRealHost && !layouts.some((layout) => getRuntime(layout).runsImage);
+  const fromArchive = runsHostBinary && profile.etcd.install === 'archive';
   const dnsNames = isRealHost ? unique(profile.hosts.flatMap(({ dnsNames }) => dnsNames)) : [];
   const programFolders = fromArchive ? [PROGRAM_FOLDER, LINK_FOLDER] : [PACKAGE_FOLDER];
-  const certificateSlots = collect((layout) => Object.keys(layout.certificates));
+  const certificateRoles = collect((layout) => Object.keys(layout.certificates));
   return {
+    // Files whose content is read.
     files: [
       ...collect((layout) => [
         layout.confFile,
@@ -89,18 +91,21 @@ function listQuestions(profile: Profile, layouts: readonly Layout[], jobs: reado
       ...(isRealHost ? [OLD_ADDRESSES_FILE, ...collect((layout) => [getRestoredMark(layout)])] : []),
       ...(isRealHost ? listJobFiles(profile, jobs) : []),
     ],
+    // Paths of which only the metadata is needed.
     paths: [
       ...(isRealHost ? listToolPaths(profile, jobs) : []),
       ...(fromArchive ? [CURRENT, ...PROGRAMS.map(getProgramLink)] : []),
       ...(isRealHost ? collect((layout) => [getVersionLink(layout)]) : []),
       // The files whose owners are sampled include the database, whose size is compared with the quota.
-      ...(needsProgram ? [GUARD_FILE, ...collect(listOwnerSamples)] : collect((layout) => [getDatabasePath(layout)])),
+      ...(runsHostBinary ? [GUARD_FILE, ...collect(listOwnerSamples)] : collect((layout) => [getDatabasePath(layout)])),
     ],
+    // Folders that may hold private keys that were replaced.
     ...(isRealHost && { replaced: collect((layout) => listReplacedFolders(layout, profile.name)) }),
+    // Private keys and credentials, whose content stays on the host.
     secrets: collect((layout) => [
       ...Object.values(layout.certificates).map(({ key }) => key),
       ...listJobSecrets(profile, jobs),
-      ...(canNeedRequests(profile) ? certificateSlots.map((id) => getPendingKeyPath(layout, { id })) : []),
+      ...(canNeedRequests(profile) ? certificateRoles.map((id) => getPendingKeyPath(layout, { id })) : []),
     ]),
     publicKeys: true,
     ...(profile.etcd.program !== undefined && { programs: [profile.etcd.program] }),
@@ -109,7 +114,7 @@ function listQuestions(profile: Profile, layouts: readonly Layout[], jobs: reado
       '/',
       ...listDataFolders(layout),
       posix.dirname(layout.confFile),
-      ...(needsProgram ? programFolders : []),
+      ...(runsHostBinary ? programFolders : []),
     ]),
     names: dnsNames,
     // The routes show from which address the host dials each peer.
@@ -119,7 +124,7 @@ function listQuestions(profile: Profile, layouts: readonly Layout[], jobs: reado
     ...(isRealHost && { launch: collect((layout) => (getRuntime(layout).hasAgent ? [] : [layout.serviceName])) }),
     manifests: collect((layout) => (getRuntime(layout).hasAgent ? [posix.dirname(layout.confFile)] : [])),
     // Asks what the package manager would install.
-    ...(needsProgram && (profile.etcd.install ?? 'package') === 'package' && { installs: true as const }),
+    ...(runsHostBinary && (profile.etcd.install ?? 'package') === 'package' && { installs: true as const }),
   };
 }
 

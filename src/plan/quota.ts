@@ -42,14 +42,17 @@ export function checkQuota(cluster: ClusterView, plan: Plan): Plan {
  */
 function findNewQuota(view: HostView, actions: readonly Action[]): number | undefined {
   const { name, process, runtime, version } = view;
-  if (!actions.some((action) => (isStart(action) && action.host === name) || action.starts?.includes(name)))
-    return undefined;
+  const startsMember = (action: Action) => (isStart(action) && action.host === name) || action.starts?.includes(name);
+  if (!actions.some(startsMember)) return undefined;
   const hostActions = actions.filter(({ host }) => host === name);
-  const texts = readHostTexts(view, hostActions);
+  const filesAfterPlan = readHostTexts(view, hostActions);
   // The command line and environment with which the host's files would start etcd.
-  const [{ launch } = {}] = runtime.listLaunches(view, texts);
+  const [{ launch } = {}] = runtime.listLaunches(view, filesAfterPlan);
   if (launch === undefined) return undefined;
-  const quota = getQuota({ [QUOTA_FLAG]: readNextSetting(QUOTA_FLAG, { launch, readText: texts.read }, version) });
+  const quota = getQuota({
+    [QUOTA_FLAG]: readNextSetting(QUOTA_FLAG, { launch, readText: filesAfterPlan.read }, version),
+  });
+  // With no actions, `readHostTexts` gives the host's present files.
   const runningSettings = process && describeRunning(process, { readText: readHostTexts(view, []).read }).settings;
   return runningSettings && getQuota(runningSettings) === quota ? undefined : quota;
 }

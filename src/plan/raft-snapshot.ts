@@ -14,6 +14,7 @@ import type { ClusterView } from './view.ts';
 
 declare module './types.ts' {
   interface FeatureActions {
+    /** `log` and `snapshots` are the folders of a member's write-ahead log and of its Raft snapshots. */
     'raft-snapshot': { members: { name: string; log: string; snapshots: string }[] };
   }
 }
@@ -25,6 +26,7 @@ export function planRaftSnapshot({ hosts, input, state }: ClusterView): Action[]
     return isFrom35To36 && input.observed?.serving.includes(view.name);
   });
   const [first] = upgradedHosts;
+  // Renewals and narrow operations, such as a member change, upgrade no member.
   if (first === undefined || state !== 'running' || isRenewal(input) || postponesOtherWork(input)) return [];
   return planAction('raft-snapshot', first.name, {
     title: t`clear any requests from etcd 3.4 out of the Raft log`,

@@ -23,7 +23,8 @@ function withRecordedSettings(profile: Profile, recorded: Profile): Profile {
 }
 
 /**
- * An interrupted run has replaced the member's files, but not the members' record, which is written after the last start.
+ * Plans the writing of files with the recorded settings. The record still has the old settings after an interrupted
+ * run, because it is written only after the last member has started.
  * @param earlier the host's actions before its start
  * @returns nothing if the member starts with the recorded settings anyway
  */
@@ -38,16 +39,16 @@ export function planRecordedSettings(
   if (!record?.isAgreed || record.profile.name !== input.profile.name) return [];
   const wantedFiles = renderMemberFiles(cluster, view).files;
   const texts = readHostTexts(view, earlier);
-  // If the member does not start with the profile's files, they are an intermediate stage of an operation or the user's
-  // own edit, and stay.
+  // Files on the host that differ from the profile's are an intermediate stage of an operation or the user's own edit,
+  // so they are left alone.
   if (wantedFiles.some(({ path, text }) => texts.read(path)?.text !== text)) return [];
 
   const profile = withRecordedSettings(input.profile, record.profile);
   const host = profile.hosts.find(({ name }) => name === view.name) ?? view.host;
   const recordedFiles = renderMemberFiles({ ...cluster, input: { ...input, profile } }, { ...view, host }).files;
-  const files = recordedFiles.flatMap(({ path, text, owned }): FileChange[] => {
+  const files = recordedFiles.flatMap(({ path, text, owned: ownership }): FileChange[] => {
     const before = texts.read(path)?.text;
-    return before === text ? [] : [{ path, content: { kind: 'text', text }, ...owned, change: 'replace', before }];
+    return before === text ? [] : [{ path, content: { kind: 'text', text }, ...ownership, change: 'replace', before }];
   });
   const actions = buildFilesAction(view, { files, reasons: files.map(({ path }) => path) });
   return actions.filter((action) => action.kind === 'files');

@@ -15,7 +15,7 @@ export interface Recovery {
   others: 'quorum' | 'no-quorum' | 'none';
   /** Why the hosts could not be reached. */
   reasons?: string[];
-  /** By member name, where hosts that moved or returned were recognized. */
+  /** By member name, the address at which a host that moved or returned was found. */
   addresses?: Record<string, string>;
 }
 
@@ -55,8 +55,9 @@ export function findRecovery(thrown: unknown): Recovery | undefined {
   const moved = recoveries.find(({ problem }) => problem === 'moved');
   if (moved) return moved;
   const unreachable = recoveries.filter(({ problem }) => problem === 'unreachable');
-  // If the plan has other blocking findings, too, an offer would hide them.
-  if (unreachable.length > 0 && recoveries.length < stops.length) return undefined;
+  // An offer to recover from an unreachable host would hide the other blocking findings.
+  const hasStopWithoutRecovery = recoveries.length < stops.length;
+  if (unreachable.length > 0 && hasStopWithoutRecovery) return undefined;
   // A host that could not be inspected may have the data.
   if (stops.some(({ id, recovery }) => recovery === undefined && UNINSPECTED.includes(id))) return undefined;
   const offered = unreachable.length > 0 ? unreachable : recoveries;
@@ -70,7 +71,11 @@ export function findRecovery(thrown: unknown): Recovery | undefined {
   );
 }
 
-/** @param without the hosts that the rebuilt cluster leaves out */
+/**
+ * @param reference the profile's name or path
+ * @param without the hosts that the rebuilt cluster leaves out
+ * @param over the cluster's name, which confirms a rescue although most members may still have their data
+ */
 export const formatRescueCommand = (reference: string, without: readonly string[], over?: string): string =>
   quoteAll([
     'etcd-wizard',

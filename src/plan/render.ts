@@ -16,7 +16,11 @@ import { isVerified, PHASE_NAMES, VERIFICATION } from './phases.ts';
 import { describePhase } from './rotation-title.ts';
 import type { Action, FileChange, Plan } from './types.ts';
 
-const SEVERITY: Record<PreflightFinding['severity'], string> = { stop: t`STOP`, warn: t`WARNING`, note: t`note` };
+const SEVERITY_LABELS: Record<PreflightFinding['severity'], string> = {
+  stop: t`STOP`,
+  warn: t`WARNING`,
+  note: t`note`,
+};
 
 const SEVERITIES = ['stop', 'warn', 'note'] as const;
 
@@ -53,6 +57,7 @@ export function formatPlan(plan: Plan, { diff = false }: { diff?: boolean } = {}
 }
 
 function describeEmptyPlan(plan: Plan): string {
+  // `waiting`: an external CA has yet to sign certificates. "Unmet" findings name parts of the profile not in effect.
   if (plan.skipped && !plan.waiting) return t`nothing to do on the other hosts.`;
   if (!plan.renewal && listUnmet(plan).length > 0)
     return t`the hosts do not match the profile, and a replay cannot change that.`;
@@ -62,14 +67,16 @@ function describeEmptyPlan(plan: Plan): string {
   return t`nothing to do, the hosts match the profile.`;
 }
 
-/** A new cluster has its steps under the names of their phases, and needs no reasons: everything is new. */
+/** The column of host names is padded to at most this many characters. */
+const MAX_HOSTS_WIDTH = 24;
+
+/** One row for each step, with its reasons below. A new cluster's steps have phase headings instead of reasons. */
 function formatSteps(plan: Plan): string[] {
   const rows = toRows(groupSimilarActions(plan.actions));
   const isSetup = plan.state === 'new' && !plan.removal;
   const verification = { hosts: t`all hosts`, title: VERIFICATION, count: '', reasons: [] };
-  // The width of the column of host names.
   const hostsWidth = Math.min(
-    24,
+    MAX_HOSTS_WIDTH,
     Math.max(...[...rows, ...(isSetup ? [verification] : [])].map(({ hosts }) => hosts.length)),
   );
   const format = ({ hosts, title, count }: Row) =>
@@ -90,7 +97,7 @@ function formatSteps(plan: Plan): string[] {
 
 function formatFinding({ severity, what, why, remedy }: PreflightFinding): string[] {
   return [
-    `${SEVERITY[severity]}: ${what}`,
+    `${SEVERITY_LABELS[severity]}: ${what}`,
     ...(why === '' ? [] : [`  ${why}`]),
     ...remedy.map((line) => `    ${line}`),
     '',

@@ -19,8 +19,8 @@ const GRACE_MS = 3 * 60 * 60 * 1000;
 
 /**
  * `health`, the plan, the doctor and `certs list` all use this check.
- * @param certificates of the host; one is enough, because all are renewed together
- * @param files of the host; absent if only its certificate is known
+ * @param certificates the host's certificates; one is enough, because all are renewed together
+ * @param files the host's files; absent if the caller knows only a certificate
  * @returns why the renewal fails, a sentence; undefined if it works, or is not set up
  */
 export function findRenewalFailure(

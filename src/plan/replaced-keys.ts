@@ -7,8 +7,8 @@ import type { ClusterView, HostView } from './view.ts';
 const RETENTION_MS = 30 * 86_400_000;
 
 /**
- * The folders that may hold replaced keys, as shell patterns. They leave out the data that was moved aside, which is
- * elsewhere in the backups.
+ * The folders that may hold replaced keys, as shell patterns. Each run has a folder in `backupRoot`, where the files
+ * that it replaced lie under their original paths. The patterns do not match data directories that were moved there.
  */
 export const listReplacedFolders = (
   { backupRoot, certificateRoot, versionedFolder }: Layout,
@@ -42,7 +42,8 @@ export function listExpiredKeys({ input: { state, now } }: ClusterView, { facts,
   return (facts.replacedKeys ?? []).filter((path) => {
     if (path.startsWith(backups)) return readStamp(path.slice(backups.length)) < cutoffStamp;
     // An older version of the certificate folder counts as replaced when the active one was made.
-    return !path.includes(`/${activeVersion}/`) && readStamp(posix.basename(activeVersion)) < cutoffStamp;
+    const isInActiveVersion = path.includes(`/${activeVersion}/`);
+    return !isInActiveVersion && readStamp(posix.basename(activeVersion)) < cutoffStamp;
   });
 }
 

@@ -40,7 +40,8 @@ export const joinPendingKeyPath = (folder: string, { id }: Pick<LeafSpec, 'id'>)
 
 /**
  * Finds the open request for exactly this certificate.
- * @param pending the pending key file on its host; `here` if the key is on this computer, where `record.lost` tells if it is gone
+ * @param pending the pending key file on its host, or `here` if the key is kept on this computer. For such a key, the
+ * stored request says whether it was lost
  * @returns undefined if there is none, if the wanted certificate has changed, or if its key is missing or another one
  */
 export function findOpenRequest(
@@ -54,12 +55,13 @@ export function findOpenRequest(
   if (record === undefined || pending === undefined || serializeRequest(record.spec) !== serializeRequest(leaf))
     return undefined;
   if (pending === 'here') return record.lost ? undefined : record;
+  // The public key identifies the key. The file's checksum is the fallback if the host could not derive it.
   const isSameKey =
     pending.publicKey !== undefined ? pending.publicKey === record.publicKey : pending.sha256 === record.keySha256;
   return isSameKey && pending.sha256 !== undefined ? record : undefined;
 }
 
-/** Everything that a request specifies, which excludes the validity. */
+/** A text by which two requests are compared. It omits the validity, which is not part of a request. */
 const serializeRequest = ({
   role,
   anchor,

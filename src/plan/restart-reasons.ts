@@ -24,6 +24,7 @@ export function listRestartReasons(
   if (former) return [t`it still uses its original setup`];
   const wantedSettings = pickRestartSettings(variables);
   const processSettings = process ? runtime.readProcessSettings(process, variables) : {};
+  // The process may show no settings, as when it reads a configuration file. The host's files are used then.
   const showsSettings = Object.keys(processSettings).some((name) => name.startsWith('ETCD_'));
   const currentSettings = pickRestartSettings((showsSettings ? processSettings : current) ?? {});
   // Settings that the user overrides on the host would stay the same after a restart.

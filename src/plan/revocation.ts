@@ -37,6 +37,7 @@ export const identifyAuthority = ({ publicKey }: Pick<CertificateInfo, 'publicKe
 export const listRevoked = memoizeRecent(1, (cluster: ClusterView): RevokedCertificate[] => {
   const recorded = cluster.input.state.resolved?.revoked ?? [];
   const serials = new Set(recorded.map(({ serial }) => serial));
+  // A CRL entry is attributed to all CAs that are trusted on the port of its list.
   const onHosts = PORTS.flatMap((port) => {
     const authorities = getTrustedCas(cluster, port).map(identifyAuthority);
     return cluster.hosts.flatMap((view) => {
@@ -59,6 +60,7 @@ export const isRevoked = (cluster: ClusterView, { serial }: CertificateInfo): bo
 export function listRefusedSerials({ revocations, dataDir }: Layout, { files, etcdProcesses }: HostFacts): string[] {
   const running = etcdProcesses.find((each) => (each.dataDir ?? each.environment.ETCD_DATA_DIR) === dataDir);
   const settings = running && readProcessSettings(running);
+  // A member that is not running is assumed to use the list from its next start on.
   const isInEffect = settings === undefined || settings.ETCD_CLIENT_CRL_FILE === revocations;
   return isInEffect ? (readList(files[revocations])?.serials ?? []) : [];
 }
@@ -117,10 +119,11 @@ export const getRevocations = memoizeRecent(1, (cluster: ClusterView): Revocatio
 function findSerialInUse({ input }: ClusterView): string | undefined {
   if (!hasExternalCa(input)) return undefined;
   const { clients, requests } = input.state;
-  const ownClient = listClientsByRights(input.profile).find(({ commonName }) => clients[commonName] !== undefined);
-  if (ownClient === undefined || requests?.[`client/${ownClient.commonName}`]?.certificatePem !== undefined)
-    return undefined;
-  return tryInspect(input, clients[ownClient.commonName] ?? '')?.serial;
+  const clientInUse = listClientsByRights(input.profile).find(({ commonName }) => clients[commonName] !== undefined);
+  if (clientInUse === undefined) return undefined;
+  const isSuccessorSigned = requests?.[`client/${clientInUse.commonName}`]?.certificatePem !== undefined;
+  if (isSuccessorSigned) return undefined;
+  return tryInspect(input, clients[clientInUse.commonName] ?? '')?.serial;
 }
 
 /** Writes the CRL, unless the host already has one with the same serial numbers. */
@@ -129,7 +132,7 @@ export function planRevocationList(cluster: ClusterView, { layout, facts }: Host
   if (revoked.length === 0) return [];
   const path = layout.revocations;
   const file = facts.files[path];
-  // Only a binary (DER) file has `base64`. A list in PEM is always rewritten.
+  // Only a binary (DER) file has `base64`. A list in PEM is always rewritten, since etcd 3.6 does not accept it.
   const serialsOnHost = file?.base64 === undefined ? undefined : readList(file)?.serials;
   const missing = revoked.filter(({ serial }) => !serialsOnHost?.includes(serial));
   const change = { path, content: { kind: 'revocations' as const, revoked }, ...layout.conf };

@@ -24,7 +24,7 @@ import type { HostView } from './view.ts';
 
 type Phase = Rotation['phase'];
 
-const TEXTS: Record<Phase, { title: string; why: string; done: string }> = {
+const PHASE_TEXTS: Record<Phase, { title: string; why: string; done: string }> = {
   trust: {
     title: t`trust the new CA alongside the old one`,
     why: t`Members and clients must trust it before it signs certificates.`,
@@ -42,10 +42,11 @@ const TEXTS: Record<Phase, { title: string; why: string; done: string }> = {
   },
 };
 
+/** The action that starts the rotation's phase, if this run is the one that begins it. */
 export const planPhase = ({ beginsPhase, rotation }: ControllerState): Action[] => {
   const phase = rotation?.phase;
   if (!beginsPhase || phase === undefined) return [];
-  const { title, why } = TEXTS[phase];
+  const { title, why } = PHASE_TEXTS[phase];
   return planAction('rotate-ca', 'controller', {
     id: `rotate-ca:${phase}`,
     phase,
@@ -57,7 +58,7 @@ export const planPhase = ({ beginsPhase, rotation }: ControllerState): Action[] 
 const listClientNames = ({ profile }: ClusterClients): string[] =>
   profile.certificates.clients.map(({ commonName }) => commonName);
 
-const listExports = (clients: ClusterClients): string[] => listClientUpdates(clients, listClientNames(clients));
+const listExportCommands = (clients: ClusterClients): string[] => listClientUpdates(clients, listClientNames(clients));
 
 /** What external clients need before the next phase, with the commands that export it. */
 const listClientNeeds = (clients: ClusterClients, phase: Phase): string[] =>
@@ -67,12 +68,12 @@ const listClientNeeds = (clients: ClusterClients, phase: Phase): string[] =>
         phase === 'trust'
           ? t`Before phase 2, every external client needs the new ca.pem, which contains both CAs, and a restart if it reads that file only at startup:`
           : t`Before phase 3, every external client needs its new certificate:`,
-        ...listExports(clients),
+        ...listExportCommands(clients),
       ];
 
 const UNFINISHED = t`This phase is not complete.`;
 
-const formatChange = ({ phase, since }: Pick<Rotation, 'phase' | 'since'>): string =>
+const formatInProgress = ({ phase, since }: Pick<Rotation, 'phase' | 'since'>): string =>
   t`CA rotation is in progress: ${formatPhase(phase)}, since ${new Date(since).toISOString().slice(0, 10)}.`;
 
 /** The remaining steps of the rotation, as lines of text. Each command is on a line of its own. */
@@ -85,7 +86,7 @@ function listOpenSteps(clients: ClusterClients, { phase, verified }: Pick<Rotati
 type Progress = Pick<Rotation, 'phase' | 'since' | 'verified'>;
 
 export const formatRotation = (rotation: Progress): string =>
-  `${formatChange(rotation)} ${rotation.verified ? TEXTS[rotation.phase].done : UNFINISHED}`;
+  `${formatInProgress(rotation)} ${rotation.verified ? PHASE_TEXTS[rotation.phase].done : UNFINISHED}`;
 
 /** @returns lines, with commands indented by two blanks */
 export const describeRotation = (clients: ClusterClients, rotation: Progress): string[] => [
@@ -96,14 +97,14 @@ export const describeRotation = (clients: ClusterClients, rotation: Progress): s
 /** The result of a run whose phase has passed its verification. */
 export const describeDone = (phase: Phase): string =>
   phase === 'removal'
-    ? t`The CA has been rotated. ${TEXTS.removal.done}`
-    : t`CA rotation ${formatPhase(phase)} is complete. ${TEXTS[phase].done}`;
+    ? t`The CA has been rotated. ${PHASE_TEXTS.removal.done}`
+    : t`CA rotation ${formatPhase(phase)} is complete. ${PHASE_TEXTS[phase].done}`;
 
 /** @returns lines, with commands indented by two blanks */
 export function listStepsAfter(clients: ClusterClients, { phase, atOnce, stolen }: Rotation): string[] {
   if (phase !== 'removal') return ['', ...indentCommands(listOpenSteps(clients, { phase, verified: true }))];
   // After a gradual rotation, only the clients with a recorded location of their files are listed.
-  const exports = atOnce ? listExports(clients) : listPlaceUpdates(clients, listClientNames(clients));
+  const exports = atOnce ? listExportCommands(clients) : listPlaceUpdates(clients, listClientNames(clients));
   if (exports.length === 0) return [];
   const rejection = stolen
     ? t`Clients on other machines are rejected until you give them their new files. Do that only on hosts that you trust:`
@@ -119,8 +120,8 @@ const indentCommands = (lines: readonly string[]): string[] =>
   lines.map((line) => (line.startsWith('etcd-wizard ') ? `  ${line}` : line));
 
 /**
- * Whether a server certificate lacks the name or address that clients dial. Other missing names can wait for phase 2,
- * but a member that moves would be rejected.
+ * Whether the host's server certificate (`found`) lacks the name or address that clients dial, as after a change of
+ * address. Other missing names can wait for phase 2, but without this one clients reject the member.
  */
 function lacksEndpoint({ leaf, found }: DueLeaf, { host }: HostView, { addressing }: Profile): boolean {
   if (found === undefined || leaf.role !== 'server') return false;
@@ -128,6 +129,7 @@ function lacksEndpoint({ leaf, found }: DueLeaf, { host }: HostView, { addressin
   return !isValidForHost(found, endpoint ?? host.address);
 }
 
+/** Blocks a run that needs certificates while no CA can sign. Otherwise says what the phase means for clients. */
 export const checkRotation: Check = (cluster) => {
   const { input, profileArg, hosts } = cluster;
   const { rotation } = input.state;
@@ -139,6 +141,7 @@ export const checkRotation: Check = (cluster) => {
     if (verified && lacksEndpoint(certificate, view, input.profile)) return true;
     return isRenewal(input) && certificate.found !== undefined && isRenewalDue(certificate.found, input.now);
   };
+  // An adopted member that only gets new trusted CAs in this run needs no certificate.
   const needsSignature = (view: HostView) =>
     !isTrustUpdateOnly(cluster, view) &&
     checkHostCertificates(cluster, view).some((each) => needsNewCertificate(each, view));
@@ -161,7 +164,7 @@ export const checkRotation: Check = (cluster) => {
         why: t`There is no period in which both CAs are trusted, because the old one can no longer be trusted or used.`,
         remedy: [
           t`Afterward, every external client needs its new files; the old ones are rejected:`,
-          ...listExports(clients),
+          ...listExportCommands(clients),
         ],
         isLoss: true,
       }),
@@ -185,8 +188,8 @@ export const checkRotation: Check = (cluster) => {
     });
   }
   return note('rotation', [], {
-    what: formatChange(rotation),
-    why: verified ? TEXTS[phase].done : UNFINISHED,
+    what: formatInProgress(rotation),
+    why: verified ? PHASE_TEXTS[phase].done : UNFINISHED,
     remedy: listOpenSteps(clients, rotation),
   });
 };

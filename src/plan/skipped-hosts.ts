@@ -42,7 +42,8 @@ function canSkip(cluster: ClusterView, skipped: readonly string[]): boolean {
   const remainingHosts = cluster.hosts.filter(({ name }) => !skipped.includes(name));
   if (state === 'new' || remainingHosts.length === 0 || flattenFindings(checkMovedHosts(cluster)).length > 0)
     return false;
-  // A member that keeps its old peer URLs or its original setup may be unable to rejoin.
+  // No host is skipped if the run converts adopted members (`former`) or changes peer URLs: a member that is left with
+  // its original setup or its old URLs may be unable to rejoin.
   const convertsAdopted = remainingHosts.some(({ former }) => former !== undefined) && !input.state.rotation?.atOnce;
   if (convertsAdopted || input.allowed.peerUrls !== undefined) return false;
   if (hasQuorum(input, remainingHosts.length, skipped)) return true;
@@ -61,8 +62,8 @@ function hasQuorum({ profile, observed }: PlanInput, usableHostCount: number, sk
 export function summarizeSkipped({ input, hosts }: ClusterView, actions: readonly Action[]): Pick<Plan, 'skipped'> {
   if (input.skipped === undefined) return {};
   const names = input.skipped.flatMap((finding) => finding.hosts);
-  const starts = (name: string) => actions.some((action) => action.host === name && isStart(action));
-  const running = hosts.filter((view) => isRunning(view) || starts(view.name));
+  const isStartedByPlan = (name: string) => actions.some((action) => action.host === name && isStart(action));
+  const running = hosts.filter((view) => isRunning(view) || isStartedByPlan(view.name));
   return { skipped: { hosts: names, expectsQuorum: hasQuorum(input, running.length, names) } };
 }
 
@@ -98,8 +99,8 @@ function describeUnreachable(cluster: ClusterView, name: string): Absence | unde
 }
 
 /**
- * The command that later brings a skipped host up to date. After a CA rotation that is the doctor, since repeating the
- * rotation would replace the CA once more.
+ * The command that later brings a skipped host up to date: the same renewal, or else `doctor --fix`. A CA rotation is
+ * not repeated, since that would replace the CA once more.
  */
 function formatCatchUp({ input, profileArg }: ClusterView): string {
   if (!isRenewal(input)) return formatCommand('doctor', profileArg, '--fix');

@@ -32,8 +32,8 @@ export function planMemberStop(
   const { serviceName: service = '' } = layout;
   const runtime = getRuntime(layout);
   return planAction('stop-foreign', name, {
-    // The action's kind is the one for stopping a foreign etcd. The id must differ from that kind's default, by which
-    // the journal of the run records hosts where a foreign etcd was stopped.
+    // `stop-foreign` normally stops an etcd that is not this cluster's. The run's journal recognizes those stops by
+    // their default id, so stopping a member needs another id.
     id: `stop-member:${name}`,
     title,
     why,

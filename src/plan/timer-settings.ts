@@ -17,15 +17,18 @@ const readAssignments = (text: string): Record<string, string | undefined> =>
 
 /** @param text the settings file of the backup timer; undefined if the host has none */
 export function readSnapshotSettings(text = ''): ProfileFile['snapshots'] {
-  const { folder, copy_to: to, ...counts } = readAssignments(text);
-  const [everySeconds, keep, copies] = [Number(counts.every), Number(counts.keep), Number(counts.copy_keep)];
+  const { folder, copy_to: copyDestination, ...counts } = readAssignments(text);
+  const [everySeconds, keep, copiesToKeep] = [Number(counts.every), Number(counts.keep), Number(counts.copy_keep)];
   // The comparisons are negated so that a missing value (NaN) fails, too.
   if (!(everySeconds >= HOUR_S) || !(keep >= 1) || folder === undefined) return undefined;
   return {
     every: everySeconds % DAY_S === 0 ? `${everySeconds / DAY_S}d` : `${everySeconds / HOUR_S}h`,
     keep,
+    // `folder` is the cluster's subfolder of the profile's directory.
     directory: posix.dirname(folder),
-    ...(to !== undefined && parseCopyPlace(to) && copies >= 1 && { copies: { to, keep: copies } }),
+    ...(copyDestination !== undefined &&
+      parseCopyPlace(copyDestination) &&
+      copiesToKeep >= 1 && { copies: { to: copyDestination, keep: copiesToKeep } }),
   };
 }
 

@@ -55,7 +55,7 @@ export interface Plan {
 }
 
 export interface SettingChange {
-  /** Hosts, clients and consumers by name: `hosts.pi1.zone`. */
+  /** The setting's path in the profile. List entries appear by name, as in `hosts.pi1.zone`. */
   field: string;
   /** The parts of `field`, whose names may contain dots. Not part of the JSON. */
   path: readonly string[];
@@ -80,17 +80,17 @@ interface ActionBase {
   /** A member's name, or `controller` for the computer that runs etcd-wizard. */
   host: string;
   title: string;
-  /** Why it is needed, a sentence. */
+  /** Why the action is needed, as a sentence. */
   why: string;
   /** The equivalent commands as a user would type them, for the plan and the log pane. */
   commands: string[];
   /** Actions of a round begin when those of lower rounds are done and the cluster is healthy. Default: 1, the only round of most plans. */
   round?: number;
-  /** Lines that stand below its title. */
+  /** Extra lines that the plan shows below the action's title. */
   details?: string[];
   /** The members that this action starts or restarts, although its kind is neither `start` nor `restart`. */
   starts?: string[];
-  /** Its column on the run screen, where its kind does not decide that. Not part of the JSON. */
+  /** Overrides the column of the run screen that follows from the action's kind. Not part of the JSON. */
   column?: Phase;
 }
 
@@ -145,8 +145,8 @@ export type Action = ActionBase &
     /** Changes the member's peer URLs through the cluster's API. `memberId`: decimal, as in that API; absent if no member answers yet. */
     | { kind: 'member-update'; memberId?: string; peerUrls: string[] }
     /**
-     * Sets the old addresses that a host keeps while the members move: `own` is its own old address, and `peers` get
-     * routes to theirs.
+     * Keeps old addresses working while the members move to new ones. The host gets its old address (`own`) on the
+     * network interface `device`, and a route to each peer's old address (`before`).
      */
     | {
         kind: 'old-address';
@@ -162,7 +162,7 @@ export type Action = ActionBase &
     | { kind: 'member-add'; peerUrl: string }
     /** Gives a learner its vote, once it has all data. */
     | { kind: 'member-promote'; peerUrl: string }
-    /** `clientUrl`: absent if it was never started. */
+    /** Removes a member from the cluster. `clientUrl` is absent if the member was never started. */
     | { kind: 'member-remove'; memberId: string; clientUrl?: string }
     /**
      * Restores a member's data from the snapshot into a separate folder. `flags` are passed to etcd's restore command.
@@ -261,7 +261,10 @@ export interface FileChange extends Ownership {
   reason?: string;
 }
 
-/** Source of a file's content. Secrets and files that do not exist yet are only named. */
+/**
+ * Source of a file's content. Secrets and files that do not exist yet are only named. `leaf` is the id of a
+ * certificate, such as "pi1/server".
+ */
 export type Content =
   | { kind: 'text'; text: string }
   | { kind: 'certificate'; leaf: string }

@@ -28,14 +28,16 @@ export interface Progress {
   waitingRotation?: Unfinished | undefined;
 }
 
+/** What this computer has stored about operations in progress. `uninstall` is the command that continues one. */
 type Records = Pick<ControllerState, 'operations' | 'restore' | 'uninstall' | 'rotation' | 'resolved'>;
 
 function describeRestore({ restore, resolved }: Records, profileArg: string): Unfinished[] {
   if (restore === undefined) return [];
-  // `exchanges` is true while the members' data is being replaced. Afterward the cluster has the restore's token.
-  const { command, exchanges, token } = restore;
-  if (exchanges) return [{ what: t`A snapshot restore has not finished.`, command }];
-  if (token === resolved?.token)
+  const { command, exchanges: isReplacingData, token } = restore;
+  if (isReplacingData) return [{ what: t`A snapshot restore has not finished.`, command }];
+  // Once the data is replaced, the cluster's stored token is that of the restore.
+  const isDataRestored = token === resolved?.token;
+  if (isDataRestored)
     return [
       {
         what: t`The snapshot’s data is restored, but the remaining setup has not finished.`,
@@ -150,6 +152,7 @@ export const checkUnfinishedRemoval: Check = ({ input: { state } }) =>
 export const checkUnfinishedOperations: Check = ({ input, profileArg }) => {
   const { state, journalKinds } = input;
   if (canInterruptOthers(input)) return [];
+  // `running` is the command of another process that works on the cluster right now.
   const { operations = [], restore, running } = state;
   const warnOf = (id: string, members: string[], begunAt: number, { what, command }: Unfinished) =>
     running === undefined

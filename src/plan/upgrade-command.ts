@@ -11,7 +11,10 @@ export interface UpgradeTarget {
   profile: Profile;
   /** Quoted for the shell. */
   profileArg: string;
-  /** Hosts on which no official release runs, such as 32-bit ones. One is enough, because all hosts share one etcd source. */
+  /**
+   * Hosts on which no official release runs, such as 32-bit ones. One such host rules out releases for the whole
+   * cluster, because all hosts get etcd from the same source.
+   */
   packageOnlyHosts?: readonly string[] | undefined;
 }
 

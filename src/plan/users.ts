@@ -74,13 +74,14 @@ function findChange(cluster: ClusterView): { steps: UserStep[]; switches?: 'on' 
   // A snapshot brings its own users, which are compared once it is restored.
   const presentUsers = isRestore(input) ? undefined : observed?.users;
   if (wantedUsers === undefined) {
+    // `undoesLimits`: a restored snapshot brings such users. `isManaged`: etcd-wizard created the present ones.
     const hasLimitsToRemove = allowed.undoesLimits || (presentUsers && isManaged(presentUsers));
     if (!hasLimitsToRemove) return undefined;
     return { steps: listStepsBack(presentUsers ?? { users: {}, roles: {} }), switches: 'off' };
   }
   const steps = listUserSteps(wantedUsers, presentUsers ?? { users: {}, roles: {} }, {
     isOn: presentUsers !== undefined && !pausesUsers(cluster),
-    // The run's profile lacks the members that are down during a member change, so no user is removed then.
+    // `off` lists members that are down or skipped. The run's profile may lack them, so no user is removed then.
     removes: allowed.off === undefined,
   });
   return steps.length === 0 ? undefined : { steps, ...(!presentUsers && { switches: 'on' }) };
@@ -131,7 +132,8 @@ export const checkClientAccess: Check = (cluster) => {
   const { clients } = profile.certificates;
   const patroni = clients.find(({ commonName }) => commonName === 'patroni');
   const usesPatroni = patroni !== undefined || listConsumerKinds(profile).includes('patroni');
-  // The running Patroni still has its old certificate and no login.
+  // With authentication on, Patroni needs a certificate without a common name (`anonymous`) and a login. Until its
+  // present certificate (`found`) is replaced, it has neither.
   const stillHasCommonName =
     change.switches === 'on' &&
     checkClientCertificates(cluster).some(
@@ -158,15 +160,16 @@ export const checkClientAccess: Check = (cluster) => {
   // A "loss" is a warning that the user must accept. It is none for a new cluster, which has no clients yet, or for a
   // restore, whose users are not known beforehand.
   const isLoss = cluster.state !== 'new' && !isRestore(input);
-  const kubernetes = warnOfKubernetes(profile, isLoss);
-  if (change.switches === undefined) return kubernetes;
+  const kubernetesWarning = warnOfKubernetes(profile, isLoss);
+  // Authentication is on already, and only users or roles change.
+  if (change.switches === undefined) return kubernetesWarning;
   const versions = unique(hosts.flatMap(({ version }) => version ?? []));
   const faults = versions.flatMap((version) => {
     const [fault] = findKnownFaults(version, { auth: true }).filter(({ needs }) => needs === 'auth');
     return fault ? [t`etcd ${version} does not always enforce the restrictions: ${fault.harm}`] : [];
   });
   return [
-    kubernetes,
+    kubernetesWarning,
     warnOfAuthentication(profile, isLoss),
     warn('users-on', [], {
       what: t`etcd will reject any client that is not listed in the profile.`,

@@ -75,7 +75,7 @@ export interface ClusterView {
   command: string;
   hosts: HostView[];
   state: Plan['state'];
-  /** The cluster as it answers now. `input.observed` is the same without what the run removes or replaces. */
+  /** What the members report now. `input.observed` is that report without what the run removes or replaces. */
   present?: ObservedCluster;
   /** The member that leaves, as long as the cluster lists it. */
   leaving?: EtcdMember;
@@ -84,7 +84,7 @@ export interface ClusterView {
   /** Every member serves, including one that leaves. */
   allServe: boolean;
   token: string;
-  /** Which CAs the cluster has: `client`, and `peer` if peers have their own. */
+  /** Which CAs the cluster has. An anchor names a CA by its port: `client`, and `peer` if peers have their own. */
   anchors: Anchor[];
   /** By anchor, the CA that signs. */
   ca: Partial<Record<Anchor, CertificateInfo>>;
@@ -218,6 +218,7 @@ function buildHostView(
 
   // The settings that the member has on the host now, as ETCD_* variables.
   const current = former ? toVariables(former.settings) : configuration?.variables;
+  // The member's process is recognized by its data directory: the profile's, or the one that the host still uses.
   const dataDirs = [layout.dataDir, ...(isConfigured ? [current?.ETCD_DATA_DIR] : [])];
   const process = facts.etcdProcesses.find(
     (each) => isOurs && dataDirs.includes(each.dataDir ?? each.environment.ETCD_DATA_DIR),
@@ -254,7 +255,7 @@ function buildHostView(
   };
 }
 
-/** @param keepsData false for a host that only replaces an adopted member under its name */
+/** @param keepsData the host has a member's data and keeps it; false if it only takes an adopted member's name */
 function classifyAdopted(adopted: AdoptedMember | undefined, member: Member, keepsData: boolean) {
   const isControlPlane = keepsData && adopted?.isControlPlane === true;
   return {
@@ -283,7 +284,10 @@ const listDisks = ({ mounts }: HostFacts, layout: Layout): string[] =>
     isPlainPath,
   );
 
-/** Whether the member runs. If its process could not be identified, the state of its service decides. */
+/**
+ * Whether the member runs. If its process could not be identified, an active service counts, provided that no other
+ * etcd is on the host and that the service is active only while etcd runs.
+ */
 export const isRunning = (view: HostView): boolean =>
   view.process !== undefined ||
   (view.isOurs && view.foreign.length === 0 && view.runtime.isActiveOnlyWithEtcd && view.service?.active === 'active');

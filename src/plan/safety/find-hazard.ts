@@ -32,7 +32,8 @@ export function findHazard(cluster: ClusterView, { actions, removal }: Planned):
   if (actions.length === 0 || !cluster.serves || removal || isRestore(cluster.input)) return undefined;
   const refused = listRefusedSources(cluster);
   let members = buildModel(cluster);
-  const staysSmall = listVoters(actions.reduce(applyAction, members)).length <= 2;
+  const membersAfterPlan = actions.reduce(applyAction, members);
+  const staysSmall = listVoters(membersAfterPlan).length <= 2;
   // Hosts without a restart change at the same time, in no fixed order. So a turn is a hazard only if it makes the
   // state worse than it was before.
   for (const turn of listRounds(actions).flatMap(([, round]) => listTurns(round))) {
@@ -69,6 +70,7 @@ function classifyTurn(
   if (locksOutClients(memberAfter) && !locksOutClients(memberBefore)) return 'certificate';
   if (start === undefined) return undefined;
   if (memberBefore.isUp && isIsolated(memberAfter, after, refused)) return 'isolated';
+  // A member without a vote is one that joins.
   if (!memberAfter.votes && isTooOld(cluster, memberAfter, after)) return 'version';
   return undefined;
 }
@@ -93,6 +95,7 @@ function canSpare(members: readonly ModelMember[], host: string, staysSmall: boo
   return staysSmall && listVoters(members).every(({ isUp, name }) => isUp || name === host);
 }
 
+/** Whether the member is up with a server certificate that matches none of its endpoints. */
 function locksOutClients({ isUp, server, endpoints }: ModelMember): boolean {
   if (!isUp || server === undefined || endpoints.length === 0) return false;
   return !endpoints.some((endpoint) => isValidForHost(server, endpoint));
@@ -103,8 +106,11 @@ function locksOutClients({ isUp, server, endpoints }: ModelMember): boolean {
  * but not a restart. Two members need a connection in only one direction.
  */
 function isIsolated(member: ModelMember, members: readonly ModelMember[], refused: readonly UnexpectedSource[]) {
-  const isRefused = ({ name, peer }: ModelMember, by: ModelMember) =>
-    refused.some(({ from, to, address }) => from === name && to === by.name && peer && !isValidForHost(peer, address));
+  const isRefused = ({ name, peer: peerCertificate }: ModelMember, receiver: ModelMember) =>
+    refused.some(
+      ({ from, to, address }) =>
+        from === name && to === receiver.name && peerCertificate && !isValidForHost(peerCertificate, address),
+    );
   const others = listVoters(members).filter((each) => each !== member);
   return others.length > 0 && others.every((other) => isRefused(member, other) && isRefused(other, member));
 }

@@ -1,4 +1,4 @@
-/** Walks a plan over the running processes, to find the members whose stop interrupts the quorum. Pure. */
+/** Simulates a plan's stops and starts, to find the members whose stop interrupts the quorum. Pure. */
 
 import { unique } from '../../base/unique.ts';
 import { findListed, formatMemberId, getQuorum } from '../../etcd/members.ts';
@@ -57,6 +57,7 @@ export function listPresentVoters({ present, hosts, input: { profile } }: Cluste
   if (present !== undefined && present.members.length > 0) {
     const voters = present.members.filter(({ isLearner }) => !isLearner);
     return voters.map((entry) => {
+      // A host that joins in this run (`newcomer`) is not the listed member, even if it has that member's name.
       const view = hosts.find(({ member, newcomer }) => !newcomer && findListed(voters, member) === entry);
       return view?.name ?? (entry.name || formatMemberId(entry.id));
     });
@@ -84,13 +85,19 @@ const listRunning = ({ present, hosts }: ClusterView): string[] => [
 export const runsReplacedMember = ({ returns, foreign, layout }: HostView): boolean =>
   returns && foreign.some(({ dataDir }) => dataDir === layout.dataDir);
 
-/** If no member answers, a host that was not inspected may complete a quorum, but cannot be relied on to keep one. */
+/**
+ * The hosts that could not be inspected, if no member answers either. Their members may be running, so they count
+ * toward the quorum before a stop, but not after it.
+ */
 function listUninspected({ present, hosts, input: { profile } }: ClusterView): string[] {
   if (present !== undefined) return [];
   return profile.hosts.map(({ name }) => name).filter((name) => hosts.every((view) => view.name !== name));
 }
 
-/** The actions that run at the same time. Unless the engine sees a quorum, it applies the first round on all hosts at once. */
+/**
+ * Groups the actions that run at the same time. In each round, the hosts without a start go together, then the others
+ * one by one. In a cluster without a quorum, round 1 runs on all hosts at once.
+ */
 function listBatches({ state }: ClusterView, actions: readonly Action[]): Action[][] {
   return listRounds(actions).flatMap(([round, all]) => {
     if (state !== 'running' && round === 1) return [all];

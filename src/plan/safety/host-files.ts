@@ -26,6 +26,7 @@ export function readHostTexts(view: HostView, actions: readonly Action[]): HostT
   }
   return {
     read: (path) => texts.get(path),
+    // True only for a file that is known to be absent, not for one that was never read.
     isMissing: (path) => !texts.has(path) && facts.launch?.missing.includes(path) === true,
     managerEnvironment: facts.launch?.managerEnvironment,
   };

@@ -49,10 +49,11 @@ export function buildModel(cluster: ClusterView): ModelMember[] {
 function describeHost({ input }: ClusterView, view: HostView, entry: EtcdMember | undefined): ModelMember {
   const { name, facts, layout, former } = view;
   const isUp = input.observed?.serving.includes(name) === true;
-  // An adopted member uses other files.
+  // An adopted member with its original setup (`former`) uses other files, so its certificates are unknown.
   const readCertificate = (role: 'server' | 'peer') =>
     former ? undefined : inspectFile(input, facts.files[layout.certificates[role].cert]);
   const configured = view.current?.ETCD_ADVERTISE_CLIENT_URLS?.split(',');
+  // Names are assumed to lead to the host. An IP address counts only if the host has it.
   const listReachable = (urls?: string[]) =>
     listUrlHosts(urls).filter((each) => isIP(each) === 0 || hasAddress(view, each));
   return {
@@ -85,6 +86,7 @@ function getChange(member: ModelMember, action: Action): Partial<ModelMember> {
     case 'stop-foreign':
       // This kind of action also stops the cluster's own member; only the id tells.
       return action.id.startsWith('stop-member:') ? STOPPED : {};
+    // Changes the old addresses that a host keeps while the members move to new ones.
     case 'old-address':
       return action.stops ? STOPPED : assumeRepaired(member);
     // A fix that the doctor has planned.

@@ -30,6 +30,7 @@ export function checkNextStarts(
   { followsProfile }: { followsProfile: boolean },
 ): Plan {
   const { findings, actions, removal } = plan;
+  // An uninstall (`removal`) starts no member. An `unfinished` plan is only the first part of the run's steps.
   if (removal || plan.unfinished || findings.some(({ severity }) => severity === 'stop')) return plan;
   const startFindings = cluster.hosts.flatMap((view) => checkHost(cluster, view, plan, followsProfile) ?? []);
   const stops = startFindings.filter(({ severity }) => severity === 'stop');
@@ -54,6 +55,8 @@ function checkHost(
   const hasUpgradeFinding = plan.findings.some(
     ({ id, hosts }) => /^upgrade(?:-undone)?$/.test(id) && hosts.includes(name),
   );
+  // Another etcd version is expected after an announced upgrade, on a host that joins or is restored (`newcomer`), and
+  // for a stopped member whose version the preflight checks have accepted.
   const isUpgradePlanned = hasUpgradeFinding || view.newcomer || (followsProfile && process === undefined);
   const addsMembers = plan.actions.some(({ kind }) => kind === 'member-add');
   const listProblemsAfter = (actions: readonly Action[]) =>
@@ -79,6 +82,7 @@ function checkHost(
   const hasRun = hasStarted || process !== undefined;
   // A problem of the kind "unknown" could not be checked. It is mentioned only if the plan starts the member.
   const problemsAfterRun = hasRun ? listProblemsAfter(plan.actions).filter(({ kind }) => kind !== 'unknown') : [];
+  // A harmless change at a planned start is reported, unless the final state has a harmful problem, which matters more.
   const warnings = problemsByStart.find((problems) => problems.length > 0);
   if (warnings !== undefined && !problemsAfterRun.some(isStop)) {
     const why = t`This run starts ${name} that way. If you did not intend that, correct it first.`;
@@ -150,6 +154,7 @@ function advise(cluster: ClusterView, view: HostView, plan: Plan, [problem]: rea
   const isCompleteReplay = cluster.command === getReplayCommand(cluster) && plan.waiting === undefined;
   if (problem?.kind === 'version' && !isCompleteReplay)
     return [t`To check this upgrade and apply it one member at a time:`, `etcd-wizard replay ${profileArg}`];
+  // The file takes part in etcd's start, but is not one of the files that the wizard manages.
   if (facts.files[path] === undefined && facts.launch?.texts.some((each) => each.path === path))
     return [t`Correct that line on ${name}.`];
   if (isCompleteReplay) return [t`A replay does not change that. Correct it on ${name}.`];

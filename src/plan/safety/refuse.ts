@@ -30,6 +30,7 @@ const HARM = {
 /** Turns a hazard into blocking findings. If the state of the hosts does not explain it, it is reported as a bug. */
 function explain(cluster: ClusterView, plan: Plan, { kind, action, members }: Hazard): PreflightFinding[] {
   const { actions } = plan;
+  // The preflight check of source addresses has the explanation. Its warnings become blocking here.
   if (kind === 'isolated')
     return flattenFindings(checkPeerSources(cluster)).map((each) => ({ ...each, severity: 'stop' }));
   const { host, title } = action;

@@ -54,6 +54,7 @@ function listPrograms(view: HostView, actions: readonly Action[]): ProgramFact[]
   const { facts, binary, version, returnsTo } = view;
   const planned = { path: binary, exists: true, version };
   const present = [...(facts.launch?.programs ?? []), ...(facts.etcd ? [{ ...facts.etcd, exists: true }] : [])];
+  // `returnsTo` is set in the rollback of an upgrade, which brings back the earlier binary.
   const getsPlannedBinary = returnsTo !== undefined || actions.some(({ kind }) => INSTALLS.includes(kind));
   return getsPlannedBinary ? [planned, ...present] : present;
 }
@@ -69,13 +70,15 @@ function listExpectations(cluster: ClusterView, view: HostView, start: PlannedSt
   const intended = [intendedFiles, renderedFiles].flatMap((files) => describeStartWith(view, toHostTexts(files)) ?? []);
   const running = process && describeRunning(process, { readText: presentFiles.read });
   const runningVersion = observed?.versions?.[view.name] ?? getPresentVersion(view);
+  // `planned` collects every setting and version that is acceptable at the start. `former` is an adopted member's
+  // original setup.
   const planned: ExpectedStart[] = [...intended];
   if (former) planned.push({ settings: former.settings });
   if (start.isUpgradePlanned) planned.push({ version: view.version });
   if (process === undefined) {
-    // A stopped member may start with any version that a member runs. Without that list, it may keep its own.
+    // A stopped member may start with any version that another member runs. If those are unknown, only with its own.
     const versions = Object.values(observed?.versions ?? { own: runningVersion });
-    planned.push(describeAddresses(view, presentFiles), ...versions.map((version) => ({ version })));
+    planned.push(describePresentAddresses(view, presentFiles), ...versions.map((version) => ({ version })));
   }
   const hasRunBefore = (findListed(observed?.members ?? [], view.member)?.clientUrls.length ?? 0) > 0;
   // The running process does not use the files that are in its data directory now.
@@ -86,6 +89,7 @@ function listExpectations(cluster: ClusterView, view: HostView, start: PlannedSt
   return {
     running: running && { ...running, version: runningVersion },
     planned,
+    // The plan replaces the data of a host that joins, is restored or is taken over, so its state does not matter.
     data: view.newcomer || view.takeOver ? undefined : data,
     isFirstStart: !hasStarted && process === undefined,
     isAlone: !start.addsMembers && profile.hosts.length === 1 && (observed?.members.length ?? 1) === 1,
@@ -100,7 +104,7 @@ function describeStartWith(view: HostView, texts: HostTexts): ExpectedStart | un
 }
 
 /** During a move, a stopped member first starts at the addresses that it had. */
-function describeAddresses(view: HostView, present: HostTexts): ExpectedStart {
+function describePresentAddresses(view: HostView, present: HostTexts): ExpectedStart {
   const { confFile, unitFile = '', waitingFile = '' } = view.layout;
   const ownFiles = [confFile, unitFile, waitingFile].flatMap((path) => present.read(path) ?? []);
   const { settings = {} } = describeStartWith(view, toHostTexts(ownFiles)) ?? {};

@@ -53,6 +53,7 @@ export function checkTlsFiles(
     const trustsClusterCa = hasTrustedCa(cluster, view, anchor) !== false || hasFormerCa(cluster, view, anchor);
     // During a rotation, members have the trust files of different phases.
     if (trustsClusterCa || cluster.input.state.rotation) continue;
+    // A file that the running process has already read changes nothing at the next start.
     if (isChangedSince({ modifiedAt: facts.files[path]?.changedAt }, process))
       problems.push({
         kind: 'access',
