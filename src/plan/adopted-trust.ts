@@ -1,7 +1,7 @@
 /**
- * Plans the first phase of a CA rotation for an adopted member, as when the key of its original CA is lost. The member
- * must trust the new CA before that CA signs anything for it. So it keeps its original setup, and only its own files of
- * trusted CAs get the new CA added. Pure.
+ * Plans the first phase of a CA rotation for an adopted member (one that was set up by other means), as when the key of
+ * its original CA is lost. The member must trust the new CA before that CA signs anything for it. So the member keeps
+ * its original setup, and the new CA is only added to its files of trusted CAs. Pure.
  */
 import { t } from '../base/language.ts';
 import { planAction } from './action.ts';
@@ -15,7 +15,8 @@ import { type ClusterView, type HostView, isRunning } from './view.ts';
 export function planAdoptedTrust(cluster: ClusterView, view: HostView): Action[] {
   const { facts, layout, name } = view;
   const { client, peer } = cluster.input.state.ca;
-  // Each file gets both CAs, because one file may serve the client port and the peer port.
+  // One file may serve both the client port and the peer port, so each file gets the CAs of both. During a rotation,
+  // `certificatePem` holds the old and the new CA; it is split into single certificates.
   const trustedPem = joinPem(
     [client, peer].flatMap((ca) => ca?.certificatePem.split(/(?<=-----END CERTIFICATE-----\n)/) ?? []),
   );

@@ -16,8 +16,8 @@ import type { Action } from './types.ts';
 import type { ClusterView, HostView } from './view.ts';
 
 /**
- * Until the first replay is over, adopted members may serve without TLS. The members of a kubeadm control plane always
- * have TLS.
+ * Adopted members may serve without TLS until the first replay (a run that applies the whole profile) has converted
+ * them all. The members of a kubeadm control plane always have TLS.
  */
 export const canServeWithoutTls = ({ adopted = {} }: Pick<ControllerState, 'adopted'>): boolean =>
   Object.values(adopted).some(({ isControlPlane }) => !isControlPlane);
@@ -33,7 +33,10 @@ export const listTrustFiles = (member: AdoptedMember | undefined): string[] => [
   ...new Set(['trusted-ca-file', 'peer-trusted-ca-file'].flatMap((flag) => member?.settings[flag] || [])),
 ];
 
-/** In the first phase of a CA rotation, adopted members only get the new CA added to their trust files. */
+/**
+ * In the first phase of a CA rotation, an adopted member (`former` is set) only gets the new CA added to its trust
+ * files.
+ */
 export const isTrustUpdateOnly = ({ input: { state } }: Pick<ClusterView, 'input'>, { former }: HostView): boolean =>
   former !== undefined && state.rotation?.phase === 'trust';
 
@@ -52,8 +55,8 @@ export function planConversion({ input }: ClusterView, view: HostView): Action[]
   const otherService = former.service === serviceName ? undefined : former.service;
   const why = t`It belongs to the previous unit and would affect the new one; nothing is deleted.`;
   return [
-    // Three steps: move the old unit's drop-ins aside, stop a service of another name, and give the data to etcd's
-    // user.
+    // Up to three steps: move the old unit's drop-ins aside, stop a service of another name, and give the data to
+    // etcd's user (`mend` is the kind of action that runs shell commands).
     ...runtime.listOverrides(view).flatMap((path) => planMoveAside(name, layout, path, input.stamp, why)),
     ...(otherService === undefined
       ? []
@@ -78,8 +81,8 @@ export function planConversion({ input }: ClusterView, view: HostView): Action[]
 }
 
 /**
- * Flags whose change is not reported: the wizard sets them, etcd stores them in its data, or other findings explain
- * them.
+ * Flags whose change is not listed one by one: etcd-wizard sets them, etcd stores them in its data, or a separate
+ * message explains them.
  */
 const UNREPORTED_FLAGS = [
   /^(name|data-dir|wal-dir|config-file|initial-.*)$/,
@@ -113,10 +116,10 @@ export function listNoticeableChanges(
     const where = wasEverywhere ? t`at every address of the host` : t`at ${formatList(droppedListenHosts)}`;
     changes.push(t`Clients can reach a member only at its own address and locally on its host, no longer ${where}.`);
   }
-  const oldUrls = before['listen-client-urls'] ?? '';
-  if (oldUrls.includes('http:') && !after['listen-client-urls']?.includes('http:'))
+  const oldListenUrls = before['listen-client-urls'] ?? '';
+  if (oldListenUrls.includes('http:') && !after['listen-client-urls']?.includes('http:'))
     changes.push(t`Clients without TLS are rejected: each needs an https:// endpoint and a certificate.`);
-  if (oldUrls.includes('https:') && before['client-cert-auth'] !== 'true')
+  if (oldListenUrls.includes('https:') && before['client-cert-auth'] !== 'true')
     changes.push(t`Clients need a certificate from the cluster’s CA; until now, any client was accepted.`);
   const flags = Object.keys(before).filter((flag) => !UNREPORTED_FLAGS.some((pattern) => pattern.test(flag)));
   const droppedFlags = flags.filter((flag) => after[flag] === undefined);

@@ -38,7 +38,7 @@ export function listEffectiveNames(cluster: Pick<ClusterView, 'state' | 'hosts'>
 export function getAllowedNames(cluster: ClusterView, view: HostView): AllowedNames {
   const { allowedNames } = cluster.input.profile.ca;
   const delayedPorts = listDelayedPorts(cluster);
-  // On a port that cannot require the name yet, only a member that already does so keeps its flag.
+  // On a delayed port, the flag is written only for a member that already requires the wanted name.
   const ports = GUARDED_PORTS.filter(
     (port) => !delayedPorts.includes(port) || getEffectiveName(view, port) === allowedNames[port],
   );
@@ -53,7 +53,7 @@ export const listDelayedPorts = (cluster: ClusterView): GuardedPort[] =>
   });
 
 /**
- * Whether a port can require the name without locking anyone out. It can if no member runs, or all require the name
+ * Whether a port can require the name without locking anyone out. It can if no member runs, or all members require it
  * already. Otherwise all certificates that dial the port must have the name, and no member may require another one.
  * Peer certificates dial the peer port, all others the client port. That includes the server's: etcd's JSON gateway
  * dials its own member with it.
@@ -63,6 +63,7 @@ function canRequireName(cluster: ClusterView, port: GuardedPort, name: string): 
   const members = listRunning(cluster);
   if (members.every((view) => getEffectiveName(view, port) === name)) return true;
   if (listEffectiveNames(cluster)[port].some((other) => other !== name)) return false;
+  // The peer port is dialed with the peer certificate, and the client port with every other one.
   const hostCertificates = members.flatMap(({ facts, layout }) =>
     // A slot is a certificate's role on the host, such as `server`, `peer` or `client`.
     Object.entries(layout.certificates)

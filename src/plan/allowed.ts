@@ -14,11 +14,13 @@ interface Workload {
   /** Set by `doctor --fix`. */
   repairs?: true;
   /**
-   * Set by a restart, the failover drill, and the hand-off of files to a client. Read it with {@link
-   * postponesOtherWork}.
+   * The operation leaves unrelated work to a later run. Set by a restart, the failover drill, and the hand-off of files
+   * to a client. Read it with {@link postponesOtherWork}.
    */
   postpones?: true;
-  /** The command to repeat when a check recommends `--take-over`. Default: a replay. */
+  /**
+   * The command to repeat when a check recommends `--take-over`, which lets a run stop another etcd. Default: a replay.
+   */
   takeOverCommand?: string;
 }
 
@@ -52,15 +54,18 @@ interface MemberChanges {
 interface Restore {
   /** The cluster token of the restored data. Set by a restore and a rescue. */
   newToken?: string;
-  /** The snapshot has etcd users that limit clients. The restore removes those users if the profile has no such limits. */
+  /**
+   * The snapshot has etcd users that limit clients to certain keys. The restore removes those users if the profile has
+   * no such limits.
+   */
   undoesLimits?: true;
 }
 
 /** `upgrade`, and its rollback after a failure. */
 interface Upgrade {
   /**
-   * `upgrade`: etcd's packages are upgraded. A map is set by the rollback of a first switch to a release archive: by
-   * host, the etcd that the host had before.
+   * - `upgrade`: etcd's packages are upgraded.
+   * - A map by host: the first switch to a release archive has failed, and each host goes back to this earlier etcd.
    */
   packages?: 'upgrade' | Readonly<Record<string, PreviousEtcd>>;
   /** Set by an upgrade to a release archive or an image. */
@@ -89,8 +94,8 @@ export const isRestore = ({ allowed }: Run): boolean => allowed.newToken !== und
 export const isRenewal = ({ allowed }: Run): boolean => allowed.renews !== undefined;
 
 /**
- * A repair (`doctor --fix`) starts from a faulty cluster. A flag that all hosts share, or one host's file of trusted CAs, may therefore
- * be the fault and not a setting to keep. A repair leaves backups and alerts alone.
+ * A repair (`doctor --fix`) starts from a faulty cluster, so it does not assume that what the hosts have is intended:
+ * even a flag that all hosts share may be the fault. A repair leaves backups and alerts alone.
  */
 export const isRepair = ({ allowed }: Run): boolean => allowed.repairs === true;
 
@@ -105,8 +110,8 @@ export const isUpgrade = (run: Run): boolean => run.allowed.upgradesRelease === 
 const changesMemberList = (run: Run): boolean => run.allowed.changesMembers === true || isMove(run);
 
 /**
- * True if the operation does only its own work. It leaves it to a later run to convert adopted members, advance a CA rotation or finish
- * an interrupted replay.
+ * True if the operation does only its own work. A later run then converts adopted members (those set up by other
+ * means), advances a CA rotation or finishes an interrupted replay.
  */
 export const postponesOtherWork = (run: Run): boolean => run.allowed.postpones === true || changesMemberList(run);
 

@@ -39,7 +39,8 @@ export function getPresentVersion(view: HostView): string | undefined {
  */
 export function findVersionChange(view: HostView): { from: string; to: string } | undefined {
   const { archive, upgradesPackage, returnsTo, podVersion, process, version: to } = view;
-  // A process reports its version if its program was replaced, as by an upgrade of the distribution: its next start changes the version.
+  // The version can change with an archive, a package upgrade, a rollback (`returnsTo`) or a pod's image. It also
+  // changes at the next start if the binary was replaced under the running process; `process.version` is set then.
   const mayChange = archive || upgradesPackage || returnsTo || podVersion || process?.version;
   const from = mayChange ? getPresentVersion(view) : undefined;
   return from === undefined || to === undefined || from === to ? undefined : { from, to };
@@ -50,10 +51,12 @@ export function listProgramChanges(view: HostView): string[] {
   const { archive, process, returnsTo } = view;
   // `returnsTo` is set by a rollback from an archive to the previous etcd. If that was installed by hand, it returns to
   // the same path, so no changed file of the service would cause the restart.
-  if (returnsTo && parseVersionFolder(process?.exe ?? '')) return [`etcd ${getPresentVersion(view)} → ${view.version}`];
+  const leavesArchive = returnsTo && parseVersionFolder(process?.exe ?? '');
+  if (leavesArchive) return [`etcd ${getPresentVersion(view)} → ${view.version}`];
   if (process?.exe === undefined || archive?.version === undefined) return [];
   const wantedBinary = posix.join(getVersionFolder(archive.version), 'etcd');
-  // Another archive of the same version replaces the folder.
+  // The member already runs the wanted binary. A transfer would still replace it, with another archive of the same
+  // version.
   if (process.exe === wantedBinary && !archive.needsTransfer) return [];
   const from = getPresentVersion(view);
   return [
@@ -131,7 +134,10 @@ export function listNeededArchives({ actions }: Plan): Map<ReleasedArch, string[
   return new Map([...transfersByArch].map(([arch, transfers]) => [arch, transfers.map(({ host }) => host)]));
 }
 
-/** Earlier records of archives, updated with those examined now. */
+/**
+ * By architecture: the source, checksum and version of each archive, as earlier runs stored them or this run examined
+ * them.
+ */
 export function mergeResolvedArchives(input: PlanInput): NonNullable<Plan['resolved']['archives']> {
   const found = Object.values(input.archives?.found ?? {}).map(({ arch, source, sha256, version }) => [
     arch,

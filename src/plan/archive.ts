@@ -42,16 +42,18 @@ export function inspectHostArchive(input: PlanInput, { files }: HostFacts, goArc
   // CURRENT is the symlink to the folder of the active version.
   const installed = parseVersionFolder(files[CURRENT]?.target ?? '');
   const entry = etcd.archives.find(({ arch }) => arch === goArch);
-  const defaults = { installed, conflicting: [] };
-  if (entry === undefined || !isReleasedArch(goArch)) return { ...defaults, needsTransfer: false, needsSwitch: false };
+  const commonFields = { installed, conflicting: [] };
+  if (entry === undefined || !isReleasedArch(goArch))
+    return { ...commonFields, needsTransfer: false, needsSwitch: false };
   const fact = input.archives?.found[goArch];
   const knownArchive = fact ?? findResolvedArchive(input, entry, goArch);
   const version = knownArchive?.version ?? etcd.version ?? parseReleaseName(getArchiveSource(entry))?.version;
   const sha256 = entry.sha256 ?? knownArchive?.sha256;
+  // The folders in which the wanted version may already be unpacked.
   const folders = [];
   if (version !== undefined) folders.push(getVersionFolder(version));
   if (installed === version) folders.push(CURRENT);
-  // Each unpacked archive has a file in the format of sha256sum.
+  // Each such folder has a file with the archive's checksum, in the format of sha256sum: "HASH  NAME".
   const checksumsOnHost = folders.flatMap((folder) => files[getChecksumFile(folder)]?.content?.split(' ', 1) ?? []);
   // Official releases never change, so if the expected checksum is unknown, any unpacked copy of that version counts.
   // That saves a download.
@@ -60,7 +62,7 @@ export function inspectHostArchive(input: PlanInput, { files }: HostFacts, goArc
   const isLinked = (program: string) => files[getProgramLink(program)]?.target === getLinkTarget(program);
   const needsTransfer = version === undefined || !isUnpacked;
   return {
-    ...defaults,
+    ...commonFields,
     entry,
     fact,
     version,

@@ -35,24 +35,24 @@ const isTimerStillToBeSetUp = (
 };
 
 /**
- * Warns of a member or timer that would not start at boot. Most runs enable it themselves. A renewal does not, nor does
- * any run on a kubeadm control plane, so there the warning includes the commands. A member that still has the setup
- * from before its adoption is skipped, because this plan creates its service.
+ * Warns of a member or timer that would not start at boot. Most runs enable it themselves. A certificate renewal does
+ * not, nor does any run on a kubeadm control plane, so there the warning includes the commands. An adopted member that
+ * still has its original setup (`former`) is skipped, because this plan creates its service.
  */
 export const checkBoot: Check = ({ input, hosts }) =>
   hosts.map(({ name, hasStarted, former, layout, facts, isControlPlane }) => {
     const { profile, jobs = [] } = input;
-    const missing = listBootServices(profile, layout, jobs).filter(
+    const disabledServices = listBootServices(profile, layout, jobs).filter(
       (each) => facts.services[each]?.enabled === false && !isTimerStillToBeSetUp(facts, each, jobs),
     );
     const isAdopted = former !== undefined;
-    if (!hasStarted || isAdopted || missing.length === 0) return [];
+    if (!hasStarted || isAdopted || disabledServices.length === 0) return [];
     const { enable } = getInit(facts.init);
     return warn('not-at-boot', [name], {
-      what: describeMissingStart(name, missing.join(', ')),
-      why: missing.includes(layout.serviceName ?? '')
+      what: describeMissingStart(name, disabledServices.join(', ')),
+      why: disabledServices.includes(layout.serviceName ?? '')
         ? t`After a power outage or reboot, this host’s member would stay down.`
         : t`After a power outage or reboot, this host’s timers would stay off.`,
-      remedy: isRenewal(input) || isControlPlane ? toRootCommands(facts, missing.map(enable)) : [],
+      remedy: isRenewal(input) || isControlPlane ? toRootCommands(facts, disabledServices.map(enable)) : [],
     });
   });

@@ -16,8 +16,8 @@ export function listCertificateChanges(due: readonly DueLeaf[]): string[] {
   ]);
   const addedNames = unique(comparisons.flatMap(({ missing }) => missing));
   // No name is reported as removed if an external CA signs, because it may add its own names again.
-  const isRequested = due.some(({ request }) => request !== undefined);
-  const removedNames = isRequested ? [] : unique(comparisons.flatMap(({ extra }) => extra));
+  const isSignedExternally = due.some(({ request }) => request !== undefined);
+  const removedNames = isSignedExternally ? [] : unique(comparisons.flatMap(({ extra }) => extra));
   const withOtherKeyType = replacements.filter(({ leaf, found }) => leaf.keyAlgorithm !== found.publicKeyAlgorithm);
   return [
     ...(due.some(({ isForeign }) => isForeign) ? [t`switch to the cluster’s CA`] : []),

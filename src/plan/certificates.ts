@@ -29,7 +29,7 @@ export interface DueLeaf {
   found?: CertificateInfo;
   /** None of the cluster's CAs signed the existing certificate. */
   isForeign?: true;
-  /** Its open request to an external CA, if its pending key is usable. */
+  /** The open signing request to an external CA, if the private key that was created for it is still usable. */
   request?: RequestRecord;
 }
 
@@ -37,6 +37,7 @@ export const isDue = ({ reasons }: DueLeaf): boolean => reasons.length > 0;
 
 /** All leaves of the cluster, with the key types and validity that the CA allows. */
 function listLeaves(cluster: ClusterView): LeafSpec[] {
+  // `authority` has what is known of an external CA, such as its limits.
   const { profile, authority, state } = cluster.input;
   const keyAlgorithms = { ...state.resolved?.keyAlgorithms, ...authority?.keyAlgorithms };
   return listLeafSpecs(profile, keyAlgorithms, listEffectiveNames(cluster)).map((leaf) => {
@@ -73,12 +74,13 @@ export const checkHostCertificates = (cluster: ClusterView, view: HostView): Due
     };
   });
 
-/** Checks the client certificates that stay on this machine. */
+/** Checks the certificates of the profile's clients. They have no `host`, and are stored on this computer. */
 export const checkClientCertificates = (cluster: ClusterView): DueLeaf[] =>
   listLeaves(cluster)
     .filter(({ host }) => host === undefined)
     .map((leaf) => {
-      const checked = checkLeaf(cluster, leaf, cluster.input.state.clients[leaf.commonName], () => []);
+      const skipKeyCheck = () => [];
+      const checked = checkLeaf(cluster, leaf, cluster.input.state.clients[leaf.commonName], skipKeyCheck);
       const isAcceptedAsItIs = isBorrowedFromHost(cluster, checked) || isOnlyElsewhere(cluster, checked);
       return {
         ...checked,
@@ -87,7 +89,10 @@ export const checkClientCertificates = (cluster: ClusterView): DueLeaf[] =>
       };
     });
 
-/** After "profile recover" without the CA's key, the clients still have certificates that this computer lacks and cannot issue. */
+/**
+ * Whether the client has a certificate, according to the members' record, that this computer lacks and cannot issue.
+ * That happens after "profile recover" without the CA's key.
+ */
 function isOnlyElsewhere({ input: { state, profile, facts } }: ClusterView, { leaf, found }: DueLeaf): boolean {
   const lacksCaKey = hasOwnAuthority(profile) && state.ca.client?.hasKey === false;
   const hasAnyClient = Object.keys(state.clients).length > 0;
@@ -102,9 +107,9 @@ function isOnlyElsewhere({ input: { state, profile, facts } }: ClusterView, { le
 function isBorrowedFromHost(cluster: ClusterView, { found }: DueLeaf): boolean {
   const { input, ca } = cluster;
   const { state, profile, now } = input;
-  const isKeyless = hasOwnAuthority(profile) && state.ca.client?.hasKey === false;
+  const lacksCaKey = hasOwnAuthority(profile) && state.ca.client?.hasKey === false;
   return (
-    isKeyless &&
+    lacksCaKey &&
     found !== undefined &&
     !isRevoked(cluster, found) &&
     ca.client !== undefined &&
@@ -130,6 +135,8 @@ function checkLeaf(
   ];
   // A correct certificate is still replaced if a newer one was requested from an external CA.
   if (reasons.length === 0) return { leaf, found, reasons: findNewerRequest(cluster.input, leaf, found) };
+  // A leaf's `anchor` says which CA it belongs to, `client` or `peer`. `ca` has the CA that signs; `cas` also has the
+  // other one of a rotation.
   const cas = cluster.cas[leaf.anchor] ?? [];
   const isForeign = cas.length > 0 && findNearestCa(found, cas, chain.slice(1)) === undefined;
   return { leaf, found, reasons, ...(isForeign && { isForeign }) };
@@ -144,6 +151,7 @@ function findReasons(
   leaf: LeafSpec,
   [found, ...intermediates]: readonly CertificateInfo[],
 ): string[] {
+  // Early in a CA rotation whose old CA can no longer sign, the existing certificate stays, whatever is wrong with it.
   if (!canSign(input.state)) return [];
   const phase = input.state.rotation?.phase;
   // During a CA rotation: which of the old and new CAs signed the certificate.
@@ -178,13 +186,15 @@ function findKeyReasons(input: PlanInput, leaf: LeafSpec, found: CertificateInfo
   if (key === undefined) return [t`its private key is missing`];
   // What this computer recorded when it last wrote this certificate and key.
   const issued = input.state.issued[leaf.id];
-  // The host skips deriving the public key if the key's checksum is the recorded one. The recorded certificate has it.
+  // If the key file still has the recorded checksum, the host does not derive its public key. It is taken from the
+  // recorded certificate instead.
   const recordedCertificate =
     issued && issued.keySha256 === key.sha256 ? tryInspect(input, issued.certificatePem) : undefined;
   const publicKey = key.publicKey ?? recordedCertificate?.publicKey;
   if (publicKey !== undefined)
     return publicKey === found.publicKey ? [] : [t`the private key does not match the certificate`];
   if (issued === undefined || key.sha256 === undefined || issued.keySha256 === key.sha256) return [];
+  // The key file has changed. That is a fault only if the certificate has not changed with it.
   const isRecordedCertificate = tryInspect(input, issued.certificatePem)?.fingerprint === found.fingerprint;
   return isRecordedCertificate ? [t`the private key has changed`] : [];
 }

@@ -1,7 +1,7 @@
 /**
- * Builds the commands that update a client's files after it got a new certificate or CA. The folders and hosts come
- * only from this computer's record of earlier exports (`state/client-places.ts`). Rotations, renewals, revocations, a
- * restore, the doctor and the app's forms all take them from there. Pure.
+ * Builds the commands that update a client's files after it got a new certificate or CA. A "place" is a folder or host
+ * that has a copy of those files. Places come only from this computer's list of earlier exports
+ * (`state/client-places.ts`). Pure.
  */
 
 import { formatList } from '../base/format.ts';
@@ -52,17 +52,20 @@ export const listFolders = (places: readonly ClientPlace[]): ClientFolder[] =>
 export const listPlaceUpdates = ({ profileArg, places }: ClusterClients, clients: readonly string[]): string[] =>
   places.flatMap((place) => (clients.includes(place.client) ? formatUpdate(profileArg, place) : []));
 
-/** Also offers a first export for a client without a recorded place, unless the plan itself updates its files. */
+/**
+ * Like `listPlaceUpdates`, but a client without a recorded place gets the command for a first export, and copies that
+ * no command can update are named. Neither applies to a client whose files the plan installs itself.
+ */
 export const listClientUpdates = (cluster: ClusterClients, clients: readonly string[]): string[] =>
   clients.flatMap((client) => {
     const updates = listPlaceUpdates(cluster, [client]);
     if (isInstalledAutomatically(cluster.profile, client)) return updates;
     // The export has no --force, because a folder of that name may hold another cluster's files.
     const commands = updates.length > 0 ? updates : [formatExport(cluster.profileArg, client, [`./${client}`])];
-    return [...commands, ...nameOtherCopies(cluster, client)];
+    return [...commands, ...adviseOnOtherCopies(cluster, client)];
   });
 
-function nameOtherCopies({ places }: ClusterClients, client: string): string[] {
+function adviseOnOtherCopies({ places }: ClusterClients, client: string): string[] {
   const copies = places.flatMap((place) =>
     place.client === client && 'description' in place ? place.description : [],
   );
@@ -78,5 +81,5 @@ function formatUpdate(profileArg: string, place: ClientPlace): string | [] {
   return formatExport(profileArg, client, [place.folder, ...(place.hasP12 ? ['--p12'] : []), '--force']);
 }
 
-const formatExport = (profileArg: string, client: string, out: readonly string[]): string =>
-  `etcd-wizard certs export ${profileArg} ${quoteAll(['--client', client, '--out', ...out])}`;
+const formatExport = (profileArg: string, client: string, folderAndFlags: readonly string[]): string =>
+  `etcd-wizard certs export ${profileArg} ${quoteAll(['--client', client, '--out', ...folderAndFlags])}`;

@@ -22,11 +22,14 @@ export function findFormerPorts(
     );
     if (process === undefined) return [];
     // With a configuration file, the process shows no settings.
-    const readFile = () => getRuntime(layout).readConfiguration(facts.files[layout.confFile]?.content ?? '')?.variables;
-    const urls = readProcessSettings(process).ETCD_LISTEN_CLIENT_URLS ?? readFile()?.ETCD_LISTEN_CLIENT_URLS ?? '';
+    const readFileSettings = () =>
+      getRuntime(layout).readConfiguration(facts.files[layout.confFile]?.content ?? '')?.variables;
+    const urls =
+      readProcessSettings(process).ETCD_LISTEN_CLIENT_URLS ?? readFileSettings()?.ETCD_LISTEN_CLIENT_URLS ?? '';
     const listeningPorts = urls.split(',').map((url) => Number(URL.parse(url)?.port));
     const [firstPort] = listeningPorts;
-    return firstPort && !listeningPorts.includes(clientPort) ? [[name, firstPort] as const] : [];
+    const listensElsewhere = firstPort && !listeningPorts.includes(clientPort);
+    return listensElsewhere ? [[name, firstPort] as const] : [];
   });
   return ports.length > 0 ? Object.fromEntries(ports) : undefined;
 }

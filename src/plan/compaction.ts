@@ -16,14 +16,16 @@ const keepsHistory = ({ hasStarted, current }: HostView): boolean =>
   hasStarted && current !== undefined && current.ETCD_AUTO_COMPACTION_RETENTION === undefined;
 
 /**
- * Whether to leave the auto-compaction flag out of a member's configuration. An operation such as a member change may
- * run with a member down, so it restarts no other member for this flag. The next replay does.
+ * Whether to leave this setting out of a member's configuration, because it would turn on auto-compaction. An operation
+ * that does only its own work, such as a member change, may run with a member down, so it must not restart others for
+ * this flag. The next replay adds it.
  */
 export const isCompactionLeftOut = ({ input }: ClusterView, view: HostView, [flag]: Setting): boolean =>
   postponesOtherWork(input) &&
   keepsHistory(view) &&
   getDefaultCompaction(input.profile).some(([each]) => each === flag);
 
+/** Notes the members on which this plan turns on auto-compaction by rewriting their files. */
 export function noteCompaction({ input, hosts }: ClusterView, actions: readonly Action[]): Findings {
   if (postponesOtherWork(input) || getDefaultCompaction(input.profile).length === 0) return [];
   const views = hosts.filter(

@@ -8,22 +8,26 @@ import type { ReleasedArch } from '../profile/releases.ts';
 import type { KeyAlgorithm, Profile, ProfileHost } from '../profile/schema.ts';
 
 export interface ControllerState {
+  /** Values that earlier runs have decided, such as the cluster token. */
   resolved?: Partial<Resolved>;
+  /** The CA for clients, and the one for peers if they have a separate one. */
   ca: Partial<Record<Anchor, KnownCa>>;
   /**
    * Certificates written to hosts: leaf id → certificate and the SHA-256 of its key file. `imported`: an external CA signed it;
    * where it differs from its request, the difference was reported and accepted.
    */
   issued: Record<string, { certificatePem: string; keySha256: string; imported?: true }>;
-  /** Client bundles on this controller: common name → certificate. */
+  /** The client certificates that are stored on this computer: common name → PEM. */
   clients: Record<string, string>;
   /** Signing requests to an external CA, whether still open or already signed, by leaf id. */
   requests?: Record<string, RequestRecord>;
-  /** By member name, after `adopt` and until the first replay has changed all members. */
+  /**
+   * Members that were set up by other means, by name. Set from `adopt` until the first replay has converted them all.
+   */
   adopted?: Record<string, AdoptedMember>;
   /** Set while new CAs replace the old ones. */
   rotation?: Rotation;
-  /** This run begins the phase that `rotation` has. */
+  /** `rotation.phase` begins with this run, as opposed to being continued by it. */
   beginsPhase?: true;
   /** PEM of the CAs that members trusted before. A host that was away since then still has them. */
   formerCas?: string[];
@@ -32,8 +36,8 @@ export interface ControllerState {
   /** A restore that has begun and not ended. */
   restore?: RestoreRecord;
   /**
-   * Members whose trusted CAs or revoked certificates were replaced and that have not been started since. After an interruption nothing on the host shows
-   * that the running process has not read them.
+   * Members that have not restarted since their trusted CAs or their revocation list were replaced. It is stored
+   * because, after an interruption, nothing on the host shows that the process still uses the old files.
    */
   unreadTrust?: string[];
   /** While the cluster is taken down: the command that continues. A host that was off may still have its member. */
@@ -44,7 +48,10 @@ export interface ControllerState {
   caPlace?: string;
   /** Ids of all members that the cluster was seen to have, hexadecimal. Snapshots are recognized by them. */
   memberIds?: string[];
-  /** Members that were reported stolen, or were missing after a theft. They get no login until a person lets them back in. */
+  /**
+   * Members that were reported stolen, or were missing after a theft. No run logs in to them until the user allows it
+   * again.
+   */
   withheld?: string[];
   /** Epoch milliseconds of the last successful verification with all members; absent while changes are unverified. */
   provedAt?: number;
@@ -67,12 +74,11 @@ export interface UnfinishedOperation {
   members: string[];
   /** What the operation decided at its start, for the run that continues it. */
   decided: {
-    /**
-     * The next three describe a member change: the ID and host of the member that leaves, and the cluster's client URLs
-     * before the change. The profile forgets them once it has the new hosts.
-     */
+    /** This and the next two fields describe a member change. This is the ID of the member that leaves. */
     leavingId?: string;
+    /** The host of that member, which the profile no longer lists. */
     retires?: ProfileHost;
+    /** The cluster's client URLs before the change. */
     formerUrls?: string[];
     /** The client whose certificates are revoked. */
     client?: string;
@@ -108,7 +114,7 @@ export interface RescueRecord {
   survivor: string;
   /** Path of the snapshot. */
   file: string;
-  /** Set if the snapshot is a backup: the survivor's own revision, which is lower. */
+  /** Set if a backup is restored because it is newer than the survivor's data: the survivor's revision. */
   survivorRevision?: number | undefined;
   /** Why the survivor's log was unusable. */
   logProblem?: string | undefined;
@@ -162,14 +168,17 @@ export interface RevokedCertificate {
 export const ROTATION_PHASES = ['trust', 'certificates', 'removal'] as const;
 
 export interface Rotation {
-  /** trust: members learn to trust the new CA, too. certificates: the new CA signs. removal: the old CA is trusted no more. */
+  /**
+   * trust: members trust both CAs, and the old one signs. certificates: the new CA signs. removal: members stop
+   * trusting the old CA.
+   */
   phase: (typeof ROTATION_PHASES)[number];
   /** Epoch milliseconds of its beginning. */
   since: number;
   /** The cluster passed its verification in this phase. */
   verified?: true;
   cas: Partial<Record<Anchor, { from: CaPart; to: CaPart }>>;
-  /** The old CA was trusted no more from the first moment on: its key was stolen, or it had expired. */
+  /** The old CA was dropped in one step, without a period of trusting both: its key was stolen, or it had expired. */
   atOnce?: true;
   /** The rotation follows a theft. This holds for whichever command continues it. */
   stolen?: true;
@@ -187,7 +196,7 @@ export interface CaPart {
 
 /** The CA on this machine that signs. `hasKey`: its key is here, too. */
 export interface KnownCa {
-  /** Followed by the other CAs that members trust during a rotation. */
+  /** The CA's certificate. During a rotation, the other CAs that members trust follow it. */
   certificatePem: string;
   hasKey: boolean;
   /** PEM of the CAs above it, nearest first; sent with a leaf after the CA itself. */
@@ -202,7 +211,7 @@ export interface RequestRecord {
   keySha256: string;
   /** The command that continues the member change which needs the certificate. If absent, a replay installs it. */
   command?: string;
-  /** Continues the operation that waits for the certificate. Default: `command`. */
+  /** The command that continues the operation which waits for the certificate. Default: `command`. */
   resume?: string;
   /** The request's private key should be on this computer, but is missing or does not match. */
   lost?: true;

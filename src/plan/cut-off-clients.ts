@@ -8,8 +8,11 @@ import { type Findings, warn } from './finding.ts';
 /** The ids of the warnings that come with a change of etcd's users. */
 export const USER_WARNINGS = ['users-on', 'json-clients-refused', 'password-required', 'kubernetes-refused'];
 
-/** These programs use gRPC or read only the metrics, and both still work with authentication. */
-const WITHOUT_GATEWAY = (['etcdctl', 'kubeadm', 'k3s', 'prometheus'] as const).map(getOwnClient);
+/**
+ * The default client names of programs that do not use etcd's JSON gateway. They use gRPC or read only the metrics, and
+ * both still work with authentication.
+ */
+const NON_GATEWAY_CLIENTS = (['etcdctl', 'kubeadm', 'k3s', 'prometheus'] as const).map(getOwnClient);
 
 const KUBERNETES_PREFIX = '/registry/';
 
@@ -20,8 +23,8 @@ const KUBERNETES_PREFIX = '/registry/';
  */
 export function warnOfAuthentication({ ca, certificates: { clients } }: Profile, isLoss: boolean): Findings {
   const lossField = isLoss && { isLoss };
-  const clientsWithCommonName = clients.flatMap(({ commonName, anonymous }) =>
-    anonymous || WITHOUT_GATEWAY.includes(commonName) ? [] : [commonName],
+  const possibleGatewayClients = clients.flatMap(({ commonName, anonymous }) =>
+    anonymous || NON_GATEWAY_CLIENTS.includes(commonName) ? [] : [commonName],
   );
   const anonymousClients = clients.flatMap(({ commonName, anonymous }) => (anonymous ? [commonName] : []));
   // If the client port requires a name in certificates, the JSON gateway rejects all requests anyway.
@@ -29,7 +32,7 @@ export function warnOfAuthentication({ ca, certificates: { clients } }: Profile,
   return [
     hasGateway &&
       warn('json-clients-refused', [], {
-        what: t`curl and other JSON clients will be refused with the certificates of ${formatList(clientsWithCommonName)}.`,
+        what: t`curl and other JSON clients will be refused with the certificates of ${formatList(possibleGatewayClients)}.`,
         why: t`A key prefix turns on authentication for the whole cluster. etcdctl and gRPC libraries keep working. etcd-wizard cannot know which of your programs use the JSON API.`,
         ...lossField,
       }),
@@ -43,9 +46,12 @@ export function warnOfAuthentication({ ca, certificates: { clients } }: Profile,
   ];
 }
 
-/** Kubernetes keeps all of its objects under one prefix. */
+/**
+ * Warns if the client of kubeadm or k3s may not write to the prefix under which Kubernetes keeps all of its objects.
+ */
 export function warnOfKubernetes(profile: Profile, isLoss: boolean): Findings {
   return (['kubeadm', 'k3s'] as const).map((kind) => {
+    // The program uses the client that the profile connects it with, or else its default client name.
     const client = listConnected(profile).find((each) => each.kind === kind)?.client ?? getOwnClient(kind);
     const { access } = profile.certificates.clients.find(({ commonName }) => commonName === client) ?? {};
     // A client without `access` has no limits.

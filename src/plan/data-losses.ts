@@ -32,7 +32,10 @@ interface UnreadData {
 
 export type DataReading = ReadData | UnreadData;
 
-/** A point in a cluster's history. Revisions are comparable only between two restores, each of which gives the members new IDs. */
+/**
+ * A point in a cluster's history. A restore gives the members new IDs, so two revisions can be compared only if their
+ * data shares a member ID.
+ */
 export interface RestorePoint {
   revision: number;
   /** Hexadecimal. */
@@ -41,7 +44,9 @@ export interface RestorePoint {
 
 /** The data that a restore puts in place. */
 export interface RestoredData extends RestorePoint {
-  /** The plan already says how far the serving members are ahead. */
+  /**
+   * The plan already compares this data with that of the serving members, so their data directories need not be read.
+   */
   isCompared: boolean;
 }
 
@@ -49,7 +54,7 @@ interface Comparison {
   readings: readonly DataReading[];
   /** Set if this plan replaces the cluster's data. */
   restored: RestorePoint | undefined;
-  /** The restores that left hosts out, the latest last. */
+  /** The points of earlier restores that left hosts out, oldest first. Such a host may still have newer data. */
   earlier: readonly RestorePoint[];
 }
 
@@ -66,6 +71,7 @@ export const toRestorePoint = (content: SnapshotContent): RestorePoint => ({
 
 interface DataFolder {
   host: string;
+  /** The path of the data directory. */
   from: string;
   /** What to report if the folder has no data. */
   problemIfEmpty?: string;
@@ -74,7 +80,8 @@ interface DataFolder {
 /** The data that the plan moves aside or leaves behind. An uninstall keeps nothing to compare with. */
 export function listDataToRead(input: PlanInput, plan: Plan, restored?: RestoredData): (DataFolder | UnreadData)[] {
   if (plan.removal || plan.actions.length === 0) return [];
-  const comparedHosts = restored?.isCompared ? (input.observed?.serving ?? []) : [];
+  const areServingMembersCompared = restored?.isCompared;
+  const comparedHosts = areServingMembersCompared ? (input.observed?.serving ?? []) : [];
   const moves = plan.actions.filter((action) => action.kind === 'move-aside');
   const movedData = moves.filter((move) => isDataFolder(input, move));
   const dataLeftBehind = buildClusterView(input).hosts.flatMap(listDataLeftBehind);
@@ -83,21 +90,22 @@ export function listDataToRead(input: PlanInput, plan: Plan, restored?: Restored
 
 /** A member that gets new data in a new folder leaves its old data where it is. */
 function listDataLeftBehind(view: HostView): (DataFolder | UnreadData)[] {
-  // `returns`: the host had a member of this cluster, and gets new data in this run. `current` is its present
-  // configuration.
-  const { name: host, returns, current, layout } = view;
+  // `current` is the host's present configuration.
+  const { name: host, returns: replacesFormerMember, current, layout } = view;
   const from = current?.ETCD_DATA_DIR;
-  if (!returns || from === undefined || from === layout.dataDir) return [];
+  if (!replacesFormerMember || from === undefined || from === layout.dataDir) return [];
   const missing = listMissingFormerDisks(view);
   if (missing.length === 0) return [{ host, from }];
   const problem = t`Its disk is not mounted at ${formatList(missing)}.`;
-  // A disk is "guarded" if the member's service waits for it. If not, the data may lie below the bare mount point.
-  const isGuarded = missing.some((point) => listGuardedDisks(view).includes(point));
-  return [isGuarded ? { host, problem } : { host, from, problemIfEmpty: problem }];
+  // If the member's service waits for the disk, the data can only be on that disk. Otherwise etcd may have written it
+  // to the folder on which the disk should be mounted, so that folder is read.
+  const serviceWaitsForDisk = missing.some((point) => listGuardedDisks(view).includes(point));
+  return [serviceWaitsForDisk ? { host, problem } : { host, from, problemIfEmpty: problem }];
 }
 
 /** Whether the action moves etcd data aside. The empty member that Debian's package starts does not count. */
 function isDataFolder({ facts, retired }: PlanInput, { host, from }: ActionOf<'move-aside'>): boolean {
+  // `retired` is the host of a member that leaves. It is no longer in the profile, and so not in `facts`.
   const hostFacts = retired?.host.name === host ? retired.facts : facts.find((each) => each.host === host);
   const process = hostFacts?.etcdProcesses.find(({ dataDir }) => dataDir === from);
   if (process !== undefined) return !isPackageDefault(process);
@@ -109,7 +117,7 @@ export function withDataLosses(input: PlanInput, plan: Plan, { readings, restore
   const readable = readings.filter((each) => 'content' in each);
   const unreadable = readings.filter((each) => 'problem' in each);
   // A database at revision 1 has never been written to.
-  const dataAtRisk = readable.filter((data) => getRevision(data.content) > 1 && !isKept(input, data));
+  const dataAtRisk = readable.filter((data) => getRevision(data.content) > 1 && !isCopyOfKeptData(input, data));
   const restorePoints = restored ? [restored] : earlier;
   // Revisions can be compared only with a restore point that has the same members.
   const findPoint = ({ content }: ReadData) => restorePoints.findLast(({ memberIds }) => hasMember(content, memberIds));
@@ -131,9 +139,10 @@ const hasMember = ({ members }: SnapshotContent, ids: readonly string[]): boolea
   hasKnownMember(members, { ids, token: undefined });
 
 /** True for a copy of the data that the cluster goes on with. */
-function isKept({ allowed, observed }: PlanInput, { host, content }: ReadData): boolean {
+function isCopyOfKeptData({ allowed, observed }: PlanInput, { host, content }: ReadData): boolean {
   // In a restore, that is the data which an interrupted run has already restored, and on which no member has started.
-  if (allowed.newToken !== undefined) return hasKnownMember(content.members, { ids: [], token: allowed.newToken });
+  const { newToken: restoreToken } = allowed;
+  if (restoreToken !== undefined) return hasKnownMember(content.members, { ids: [], token: restoreToken });
   // Otherwise the data must list another member of the cluster. With --force-new-cluster a member keeps its own ID, and
   // drops the others.
   const others = observed?.members.filter(({ name }) => name !== host) ?? [];
@@ -146,19 +155,22 @@ function isKept({ allowed, observed }: PlanInput, { host, content }: ReadData): 
  * restore has begun to exchange data, only finishing it brings the cluster back.
  */
 function adviseStart(cluster: ClusterView, readable: readonly ReadData[]): Findings {
-  const { serves, input, hosts, profileArg } = cluster;
-  if (serves || input.state.restore?.exchanges) return [];
+  const { serves: hasQuorum, input, hosts, profileArg } = cluster;
+  const hasBegunExchange = input.state.restore?.exchanges;
+  if (hasQuorum || hasBegunExchange) return [];
   const voters = listPresentVoters(cluster);
-  // A member can start only from its own old data (`returns`), and needs its write-ahead log.
+  // A member can start only on a host that had it before, and needs its write-ahead log.
   const hostsThatCannotStart = hosts.filter(
-    ({ returns, facts, layout }) => !returns || !facts.dataDirs[layout.walDir ?? layout.dataDir]?.hasWal,
+    ({ returns: hadMember, facts, layout }) => !hadMember || !facts.dataDirs[layout.walDir ?? layout.dataDir]?.hasWal,
   );
   const usableData = readable.filter(
     ({ host }) => voters.includes(host) && hostsThatCannotStart.every(({ name }) => name !== host),
   );
-  const majority = usableData
-    .map((one) => usableData.filter(({ content }) => hasMember(content, toRestorePoint(one.content).memberIds)))
-    .find((group) => group.length >= getQuorum(voters.length));
+  // Two databases belong to the same cluster if their member lists share an ID.
+  const listDataOfSameCluster = (data: ReadData) =>
+    usableData.filter(({ content }) => hasMember(content, toRestorePoint(data.content).memberIds));
+  const dataByCluster = usableData.map(listDataOfSameCluster);
+  const majority = dataByCluster.find((group) => group.length >= getQuorum(voters.length));
   if (majority === undefined) return [];
   const names = majority.map(({ host }) => host);
   return warn('start-instead', names, {
@@ -171,12 +183,12 @@ function adviseStart(cluster: ClusterView, readable: readonly ReadData[]): Findi
 
 /** Warns of data whose revision is higher than the restore point's. */
 function warnOfNewer(readable: readonly ReadData[], point: RestorePoint): Findings {
-  const listHostsFrom = (minRevision: number) =>
+  const listHostsAtOrAbove = (minRevision: number) =>
     readable.filter(({ content }) => getRevision(content) >= minRevision).map(({ host }) => host);
   const revision = Math.max(0, ...readable.map(({ content }) => getRevision(content)));
   if (revision <= point.revision) return [];
-  return warn('newer-data', listHostsFrom(point.revision + 1), {
-    what: t`The data on ${formatList(listHostsFrom(revision))} is ${formatCount(revision - point.revision, 'revision')} newer than the restored data. The cluster will not have those changes.`,
+  return warn('newer-data', listHostsAtOrAbove(point.revision + 1), {
+    what: t`The data on ${formatList(listHostsAtOrAbove(revision))} is ${formatCount(revision - point.revision, 'revision')} newer than the restored data. The cluster will not have those changes.`,
     why: t`It is at revision ${revision}, and the restored data ends at ${point.revision}. Nothing is deleted.`,
     isLoss: true,
   });
@@ -192,7 +204,7 @@ const warnOfSeparate = ({ host, content }: ReadData): Findings =>
 
 function describeUnread(cluster: ClusterView, { findings }: Plan, unread: readonly UnreadData[]): Findings {
   const { serves, input, hosts } = cluster;
-  // A rescue reports the survivors that it could not read.
+  // A rescue has its own finding about the hosts whose data it could not read, so those are not reported twice.
   const reportedHosts = findings.some(({ id }) => id === 'data-unread') ? hosts.map(({ name }) => name) : [];
   // A serving quorum has every acknowledged write, so a voter's unreadable data loses nothing. A restore replaces the
   // data of that quorum, too.

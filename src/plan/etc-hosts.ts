@@ -3,11 +3,12 @@ import { isIP } from 'node:net';
 import type { HostFacts } from '../base/facts.ts';
 import { isLoopback } from '../pki/ip.ts';
 
-/** When this file is among the facts to gather, the host also reports its `cloudInit` facts. */
+/** When this file is requested from a host, the host also reports its cloud-init setup (`HostFacts.cloudInit`). */
 export const ETC_HOSTS = '/etc/hosts';
 
 /** @returns undefined for comments and other text. In a template, a name can be the placeholder {{hostname}} or {{fqdn}}. */
 export function parseHostsLine(line: string): { address: string; names: string[] } | undefined {
+  // Drops a comment, and the spaces inside a placeholder: "{{ fqdn }}" becomes "{{fqdn}}".
   const entry = line.replace(/#.*/s, '').replace(/\{\{\s*(\w+)\s*\}\}/g, '{{$1}}');
   const [address = '', ...names] = entry.trim().split(/\s+/);
   return isIP(address) === 0 ? undefined : { address, names };

@@ -34,7 +34,10 @@ export type RunEvent =
   | FeatureEvent
   /** Commands as they run and the lines they print, for the log pane. They may contain control characters. */
   | { type: 'log'; host: string; stream: 'command' | 'stdout' | 'stderr'; line: string }
-  /** One handshake or one write/read/delete of the verification. `from` is a member name or `controller`. */
+  /**
+   * The result of one test in the verification that ends a run. `from` is a member name, or `controller` for this
+   * computer.
+   */
   | {
       type: 'proof';
       from: string;

@@ -1,4 +1,7 @@
-/** Lists every certificate of a cluster with its expiry, from the hosts' files, else from the controller's records. Pure. */
+/**
+ * Lists every certificate of a cluster with its expiry. They are read from the hosts' files, or else from the copies on
+ * the controller (this computer). Pure.
+ */
 
 import type { HostFacts } from '../base/facts.ts';
 import { countDaysLeft, getValidity, isRenewalDue } from '../pki/expiry.ts';
@@ -15,7 +18,7 @@ export interface ExpiryRow {
   host: string;
   /** `server`, `peer`, `client`, `apiserver`; `client NAME` for bundles on this machine; `CA`, `peer CA`. */
   certificate: string;
-  /** due: two thirds of its life are over (a CA: nine tenths). */
+  /** `due` for renewal: two thirds of its life are over (for a CA, nine tenths). */
   state: 'fine' | 'due' | 'expired' | 'missing' | 'unreadable';
   /** From the controller's records, because the host was not inspected. */
   recorded?: true;
@@ -58,7 +61,8 @@ export function buildExpiryTable(input: ExpiryInput): ExpiryRow[] {
     if (hostFacts === undefined)
       return { ...buildRow(input, leaf.host, slot, state.issued[leaf.id]?.certificatePem), recorded: true };
     const file = hostFacts.files[getPairPaths(getLayout(profile, { name: leaf.host }), leaf).cert];
-    if (file?.unreadable === true || (file !== undefined && file.content === undefined))
+    const existsWithoutContent = file !== undefined && file.content === undefined;
+    if (file?.unreadable === true || existsWithoutContent)
       return { host: leaf.host, certificate: slot, state: 'unreadable', names: [] };
     return buildRow(input, leaf.host, slot, file?.content);
   });

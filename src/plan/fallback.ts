@@ -81,12 +81,14 @@ function chooseFallback(cluster: ClusterView, view: HostView, { start, earlier, 
   const { input } = cluster;
   const upgrade = findVersionChange(view);
   if (upgrade && getMinorVersion(upgrade.from) !== getMinorVersion(upgrade.to)) return 'new-version';
+  // `former` marks an adopted member, whose original setup this run replaces.
   if (isRestore(input) || view.former || earlier.some(({ kind }) => CHANGES_IDENTITY.has(kind))) return 'new-identity';
 
   // A plan may restart a member in several rounds. Only the changes of this start's round are undone.
   const actionsOfRound = earlier.filter((action) => getRound(action) === getRound(start));
   const changedFiles = listChangedSettings(actionsOfRound);
-  // The files of a member that does not serve may be the very ones that it failed with.
+  // If the member served, its present files are put back. If not, they may be the very ones that it failed with, so the
+  // settings that the last run recorded are used.
   const canReverseFiles = hasServed && changedFiles.length > 0;
   const writes = canReverseFiles
     ? actionsOfRound.flatMap(reverseSettings)
@@ -110,6 +112,7 @@ function reverseSettings(action: Action): ActionOf<'files'>[] {
     content: { kind: 'text' as const, text: before },
     before: content.kind === 'text' ? content.text : undefined,
   }));
+  // The three named fields concern certificates and keys, and are dropped.
   const { versioned, whileStopped, expiredKeys, ...rest } = action;
   return [{ ...rest, files, leaves: [], folders: [], enable: false }];
 }
@@ -132,8 +135,8 @@ function addsStartProblem(
     listStartProblems(cluster, view, { after, isUpgradePlanned: true, addsMembers: false }).map(
       ({ kind, setting }) => `${kind} ${setting?.flag}`,
     );
-  // The check takes every written file as intended. A file that only gets its present content back must be checked as
-  // the host has it.
+  // `listStartProblems` trusts every file that the actions write. A file that only gets its present content back is
+  // therefore left out of the writes, so that it is checked as the host has it.
   const filesPutBack = listWrites(writes).filter(
     ({ path, content }) => content.kind === 'text' && content.text === view.facts.files[path]?.content,
   );

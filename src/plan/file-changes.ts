@@ -26,7 +26,9 @@ export interface HostFiles {
   /** Reasons for the changes; empty if there are none. */
   reasons: string[];
   folders?: FolderSpec[];
-  /** Certificates to issue; all of a host's together if their folder is switched as a whole. */
+  /**
+   * Certificates to issue. If the host's certificate folder is replaced as a whole, these are all of its certificates.
+   */
   leaves?: LeafSpec[];
   /** How those certificates differ from the present ones. */
   changes?: string[];
@@ -56,9 +58,10 @@ export function planHostFiles(cluster: ClusterView, view: HostView): HostFiles {
   const folders = isCertificatesOnly ? [] : planFolders(view);
   const enable = !isCertificatesOnly && needsEnabling(view);
   const files = [...certificates.files, ...textFiles];
-  // The host is new to this cluster, or its adopted member (`former`) still has its original setup.
-  const lacksOwnSetup = !view.isOurs || view.former !== undefined;
-  const isFirstSetup = lacksOwnSetup && files.length > 0 && files.every(({ path }) => facts.files[path] === undefined);
+  // The host has nothing of this cluster yet (`isOurs`), or its adopted member (`former`) still has its original setup.
+  const lacksClusterSetup = !view.isOurs || view.former !== undefined;
+  const isFirstSetup =
+    lacksClusterSetup && files.length > 0 && files.every(({ path }) => facts.files[path] === undefined);
   const reasons = [
     ...certificates.reasons,
     ...textFiles.map(
@@ -85,6 +88,7 @@ export function planHostFiles(cluster: ClusterView, view: HostView): HostFiles {
     enable,
     restart,
     whileStopped: certificates.whileStopped && isRunning(view),
+    // Old keys are deleted only by a run that writes a file anyway.
     expiredKeys: files.some(({ change }) => change !== 'mode') ? listExpiredKeys(cluster, view) : [],
     reasons: isFirstSetup ? [t`this cluster is not set up on the host yet`] : shortenReasons(reasons),
   };
@@ -109,7 +113,8 @@ function needsEnabling(view: HostView): boolean {
   const { serviceName } = view.layout;
   if (serviceName === undefined) return false;
   if (view.service?.enabled !== true) return true;
-  // Stopping a former member or a foreign etcd also disables its service, which may have the same name as ours.
+  // This run may stop a former member or another etcd. That also disables its service, which may have the same name as
+  // the member's. A pod, which the kubelet runs (`hasAgent`), has no such service.
   if (mustStopFormerMember(view) && !view.runtime.hasAgent) return true;
   return view.foreign.some((process) => canStop(view, process) && getServiceName(process) === serviceName);
 }
@@ -130,10 +135,11 @@ function compareText({ facts, layout }: HostView, { path, text, owned }: Rendere
     const change = { path, content, ...owned, change: 'replace' as const, before: fact.content };
     return [changesDisksOnly(change) ? { ...change, reason: t`does not wait for the data disk yet` } : change];
   }
-  // An interrupted run may have left another manifest waiting: it must not replace the right one.
-  // A static pod's next manifest is first written to `waitingFile`, and moved into place at the start.
-  const waiting = path === layout.confFile && layout.waitingFile !== undefined && facts.files[layout.waitingFile];
-  if (waiting && waiting.content !== text)
+  // A static pod's next manifest is first written to `waitingFile`, and moved into place at the start. If an interrupted
+  // run has left a different manifest there, it must be overwritten.
+  const stagedManifest =
+    path === layout.confFile && layout.waitingFile !== undefined && facts.files[layout.waitingFile];
+  if (stagedManifest && stagedManifest.content !== text)
     return [
       { path, content, ...owned, change: 'replace', before: text, reason: t`another version is waiting to be started` },
     ];
@@ -146,9 +152,9 @@ function compareMode(fact: FileFact, path: string, content: Content, owned: Owne
 }
 
 /**
- * Plans the certificates, keys and trust files. A versioned folder is switched as a whole by one rename, so all its
- * files are written if one certificate is due. Otherwise each pair is replaced separately, the key first: after a power
- * cut between the two, the key's checksum reveals the mismatch.
+ * Plans the certificates, keys and trust files. Some layouts keep them in a `versionedFolder`, which is replaced as a
+ * whole by one rename, so all its files are written if one certificate is due for issuing. Otherwise each pair is
+ * replaced separately, the key first: after a power cut between the two, the key's checksum reveals the mismatch.
  */
 function planCertificates(cluster: ClusterView, view: HostView) {
   const { layout, facts } = view;
@@ -157,6 +163,7 @@ function planCertificates(cluster: ClusterView, view: HostView) {
   // trusted CAs change, no certificate is replaced.
   const replacesAll =
     layout.versionedFolder !== undefined && !hasExternalCa(cluster.input) && leaves.some((each) => isDue(each));
+  // An anchor is `client` or `peer`: there is one file of trusted CAs for each CA that the cluster has.
   const trustFiles = cluster.anchors.map((anchor) => ({
     anchor,
     path: layout.trust[anchor],

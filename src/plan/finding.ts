@@ -11,7 +11,9 @@ export interface PreflightFinding {
   why: string;
   /** What to do, a line each; commands on lines of their own. */
   remedy: string[];
-  /** A warning or note of an earlier plan, which the user has accepted. Only JSON and `--diff` repeat it. */
+  /**
+   * The user has accepted this warning or note with an earlier plan. It is shown again only in JSON and with `--diff`.
+   */
   isAccepted?: true;
   /**
    * The finding names something that this run takes away. It is shown beside the confirmation, even if it was accepted

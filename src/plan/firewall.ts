@@ -15,11 +15,12 @@ interface Rule {
   protocol?: 'udp';
 }
 
-/** This computer, and the hosts of the profile's clients. */
+/** The addresses that need the client port: this computer's, and those of the client programs' hosts (`consumers`). */
 function listClients({ consumers }: Profile, host: ProfileHost, { sshClient, isThisComputer }: HostFacts): string[] {
   const hosts = consumers.flatMap((each) => (typeof each === 'string' ? [] : each.hosts));
   // `sshClient` is this computer's address as the host sees it. Behind a jump host, it is the jump host's instead.
-  const thisComputer = sshClient === undefined || isThisComputer || host.ssh.jump !== undefined ? [] : [sshClient];
+  const connectsDirectly = sshClient !== undefined && !isThisComputer && host.ssh.jump === undefined;
+  const thisComputer = connectsDirectly ? [sshClient] : [];
   return [...thisComputer, ...hosts.map(({ address }) => address)];
 }
 
@@ -54,9 +55,9 @@ function listIptablesCommands(rules: readonly Rule[], facts: HostFacts, isIpv6: 
       `-I INPUT -p ${protocol} -s ${sources.join()} -m multiport --dports ${ports.join()} -j ACCEPT`,
   );
   const commands = inserts.map((insert) => `${program} ${insert}`);
-  // Saving the live rules would also store those of Docker and Kubernetes, and a file with their ipsets does not load at boot.
+  // The same rules are inserted into the saved file, before the COMMIT of its filter table. Saving the live rules instead
+  // would also store those of Docker and Kubernetes, and a file with their ipsets does not load at boot.
   if (file !== undefined && inserts.length > 0)
-    // So the same rules are inserted into the saved file, before the COMMIT of its filter table.
     commands.push(`sed -i "/^[*]filter/,/^COMMIT/s|^COMMIT|${inserts.join('\\n')}\\n&|" ${file}`);
   return toRootCommands(facts, commands);
 }
@@ -86,7 +87,9 @@ function isInNetwork(address: string, network: string): boolean {
   const [start = '', bits] = network.split('/');
   const family = isIP(start);
   const [type, maxBits] = family === 6 ? (['ipv6', 128] as const) : (['ipv4', 32] as const);
-  if (family === 0 || isIP(address) !== family || !/^\d+$/.test(bits ?? '0') || Number(bits) > maxBits) return false;
+  if (family === 0 || isIP(address) !== family) return false;
+  const hasInvalidPrefixLength = !/^\d+$/.test(bits ?? '0') || Number(bits) > maxBits;
+  if (hasInvalidPrefixLength) return false;
   const list = new BlockList();
   list.addSubnet(start, Number(bits ?? maxBits), type);
   return list.check(address, type);

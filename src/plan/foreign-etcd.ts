@@ -4,7 +4,10 @@ import type { EtcdProcess } from '../base/facts.ts';
 import { listDataFolders, PACKAGE_DATA_DIR } from '../runtimes/layout.ts';
 import type { HostView } from './view.ts';
 
-/** Users and programs start processes inside these services. Stopping one of them could cut off access to the host. */
+/**
+ * Services that run other processes besides etcd, such as logins and containers. Stopping one could cut off access to
+ * the host.
+ */
 const SHARED_SERVICES = [
   /^(kubelet|containerd|docker|crio|podman)/,
   /^(user@|session-|sshd?($|@)|dropbear|[a-z-]*getty@)/,
@@ -47,19 +50,20 @@ export function isPackageDefault(process: EtcdProcess): boolean {
 export function canStop(view: HostView, process: EtcdProcess): boolean {
   if (getServiceName(process) !== undefined) return isPackageDefault(process) || view.takeOver;
   // A process without a service can be stopped only if it is the pod of this cluster's former member.
-  // `returns`: the host had a member of this cluster, and gets new data in this run. `hasAgent`: the kubelet runs it.
-  return view.returns && view.runtime.hasAgent && process.dataDir === view.layout.dataDir;
+  const replacesFormerMember = view.returns;
+  const isRunByKubelet = view.runtime.hasAgent;
+  return replacesFormerMember && isRunByKubelet && process.dataDir === view.layout.dataDir;
 }
 
 /**
- * Whether the host's earlier member of this cluster must be stopped first. A removed member exits by itself, and its
- * service manager starts it again and again. If its data were moved aside meanwhile, it would write new data under its
- * old identity.
+ * Whether the host's earlier member of this cluster must be stopped before the host gets new data (`returns`). A
+ * removed member exits by itself, and its service manager starts it again and again. If its data were moved aside
+ * meanwhile, it would write new data under its old identity.
  */
 export const mustStopFormerMember = (view: HostView): boolean =>
   view.returns && (view.formerService !== undefined || view.runtime.isStarted(view));
 
-/** True if another etcd's data is in our data directory. */
+/** Whether the folder is the member's data or WAL directory, or lies inside one. */
 export const isConflicting = ({ layout }: HostView, folder: string): boolean =>
   listDataFolders(layout).some((own) => folder === own || folder.startsWith(`${own}/`));
 
@@ -73,6 +77,7 @@ export function getAsidePath({ layout }: Pick<HostView, 'layout'>, folder: strin
  * data.
  */
 function listLeftoverFolders({ isOurs, newcomer, process, layout, facts }: HostView): string[] {
+  // `isOurs`: the host has this cluster's configuration or certificates. A `newcomer` gets new data in this run.
   const isMember = isOurs && !newcomer;
   if (isMember || process !== undefined) return [];
   return listDataFolders(layout).filter((path) => facts.dataDirs[path]?.exists && !facts.dataDirs[path].empty);

@@ -14,17 +14,18 @@ export const formatPlace = (host: string): string => (host === 'controller' ? t`
 export function groupSimilarActions(actions: readonly Action[]): Action[][] {
   const groups = new Map<string, Action[]>();
   for (const action of actions) {
-    // In later rounds each member completes all its steps before the next one begins. Timers are set up on all hosts at once.
+    // A plan runs in numbered rounds. After the first, each member completes all its steps before the next one begins,
+    // so those steps are not grouped across hosts. The exceptions are the last round, which sets up timers on all hosts
+    // at once, and the installation of the timers' tools.
     const isOfLaterRound = (action.round ?? 1) > 1 && action.round !== LAST_ROUND;
-    // So such a step is not grouped with those of other hosts, unless it only installs a timer's tools.
     const standsAlone = isOfLaterRound && action.kind !== 'install-tools';
     const key = standsAlone ? action.id : `${action.kind} ${action.title}`;
     const group = groups.get(key) ?? [];
-    // A group is placed at its last action, after all steps that hosts take before it.
+    // Deleting the key first moves the group to the end of the map, so that it is ordered by its last action.
     groups.delete(key);
     groups.set(key, [...group, action]);
   }
-  return sortByHost([...groups.values()], new Map(actions.map((action, index) => [action, index])));
+  return sortByHostOrder([...groups.values()], new Map(actions.map((action, index) => [action, index])));
 }
 
 /** The details of a group's actions: once if they are the same, else with each host's name. */
@@ -34,7 +35,7 @@ export function listDetails(actions: readonly Action[]): string[] {
 }
 
 /** Orders the groups so that each host's steps appear in the order in which that host takes them. */
-function sortByHost(groups: Action[][], order: ReadonlyMap<Action, number>): Action[][] {
+function sortByHostOrder(groups: Action[][], order: ReadonlyMap<Action, number>): Action[][] {
   const isBefore = (one: Action, other: Action) =>
     one.host === other.host && (order.get(one) ?? 0) < (order.get(other) ?? 0);
   const mustPrecede = (group: Action[], other: Action[]) =>
@@ -49,7 +50,10 @@ function sortByHost(groups: Action[][], order: ReadonlyMap<Action, number>): Act
   return sorted;
 }
 
-/** The same groups by phase, for a new cluster, whose hosts go through the phases together. */
+/**
+ * Groups similar actions, and sorts the groups into phases. For a new cluster, whose hosts go through the phases
+ * together.
+ */
 export function groupByPhase(plan: Plan): { phase: Phase; groups: Action[][] }[] {
   const all = groupSimilarActions(plan.actions);
   return PHASES.map((phase) => ({

@@ -35,7 +35,7 @@ export function planHostActions(cluster: ClusterView, view: HostView, prepare: O
       ...(isRenewal(cluster.input) ? [] : planJobs(cluster, view)),
     ];
   const operationSteps = prepare?.(cluster, view) ?? { actions: [], restart: [] };
-  const owners = planOwners(view);
+  const ownerRepair = planOwners(view);
   const preparation = [
     ...operationSteps.actions,
     ...planInstallation(view),
@@ -43,15 +43,16 @@ export function planHostActions(cluster: ClusterView, view: HostView, prepare: O
     ...planPackageGuard(view),
     ...planTakeover(cluster, view),
     ...planUser(view),
-    ...owners.actions,
-    ...planLogParent(view),
+    ...ownerRepair.actions,
+    ...planWalParent(view),
     ...planConversion(cluster, view),
     ...planProgramSwitch(view),
     ...planReturnToPrevious(view),
     ...buildFilesAction(view, files),
   ];
   const change = findVersionChange(view);
-  // A process reports its version if its binary was replaced while it ran, as by an upgrade of the distribution.
+  // A plan's facts have `process.version` if the binary was replaced under the running process, as by an upgrade of the
+  // distribution.
   const wasProgramReplaced = change !== undefined && view.process?.version !== undefined && view.archive === undefined;
   const upgradeReasons =
     view.upgradesPackage || wasProgramReplaced
@@ -59,7 +60,7 @@ export function planHostActions(cluster: ClusterView, view: HostView, prepare: O
       : [];
   const filesWithRestart = {
     ...files,
-    restart: [...upgradeReasons, ...operationSteps.restart, ...owners.restart, ...(files.restart ?? [])],
+    restart: [...upgradeReasons, ...operationSteps.restart, ...ownerRepair.restart, ...(files.restart ?? [])],
   };
   return [
     ...preparation,
@@ -118,6 +119,7 @@ function planTakeover({ input }: ClusterView, view: HostView): Action[] {
   const formerMemberStop = mustStopFormerMember(view)
     ? planMemberStop(name, { ...layout, serviceName: formerService }, facts.init, t`stop its previous etcd`)
     : [];
+  // The services of other etcd processes, except for the one that `formerMemberStop` already stops.
   const services = [
     ...new Set(foreign.filter((process) => canStop(view, process)).flatMap((process) => getServiceName(process) ?? [])),
   ].filter((service) => formerMemberStop.length === 0 || service !== formerService);
@@ -136,7 +138,10 @@ function planTakeover({ input }: ClusterView, view: HostView): Action[] {
   ];
 }
 
-/** Creates the etcd user, unless the package is installed, which does that itself. */
+/**
+ * Creates the etcd user. That is not needed if this run installs the package, which does it, or in the local sandbox
+ * (`embedded`).
+ */
 function planUser({ name, facts, layout, runtime, needsPackage }: HostView): Action[] {
   if (layout.kind === 'embedded' || facts.etcdUser || needsPackage) return [];
   return planAction('ensure-user', name, {
@@ -155,7 +160,7 @@ function planUser({ name, facts, layout, runtime, needsPackage }: HostView): Act
  * At its first start, etcd creates a separate WAL directory by renaming a temporary one beside it. So it must be able
  * to write to the parent.
  */
-function planLogParent({ name, hasStarted, layout, runtime, facts }: HostView): Action[] {
+function planWalParent({ name, hasStarted, layout, runtime, facts }: HostView): Action[] {
   const { walDir } = layout;
   if (hasStarted || walDir === undefined || runtime.runsImage || !listDataFolders(layout).includes(walDir)) return [];
   const folder = posix.dirname(walDir);
@@ -190,6 +195,7 @@ export function buildFilesAction(
   const isSettingsFile = ({ content: { kind } }: FileChange) => kind === 'text' || kind === 'revocations';
   const writesCertificates = !writtenFiles.every(isSettingsFile);
   const versionedFolder = writesCertificates ? layout.versionedFolder : undefined;
+  // The paths whose SELinux labels have to be restored.
   const relabel =
     facts.selinux === undefined
       ? []
@@ -200,6 +206,7 @@ export function buildFilesAction(
     ...(writesCertificates ? [t`certificates and keys in ${layout.certificateRoot}` + changeSummary] : []),
     ...textPaths,
   ];
+  // Some file only changes its mode or owner, or the folders are all that changes.
   const fixesModes = writtenFiles.length < files.length || (writtenParts.length === 0 && folders.length > 0);
   const title = [
     ...(writtenParts.length > 0 ? [t`write ${writtenParts.join(', ')}`] : []),
@@ -233,7 +240,10 @@ export function buildFilesAction(
   });
 }
 
-/** Paths that need SELinux labels: a renamed file keeps the label of the folder in which it was created. */
+/**
+ * Drops the paths that lie inside another one, since `restorecon -R` covers them. Written files need it because a
+ * renamed file keeps the label of the folder in which it was created.
+ */
 function listOutermostPaths(createdFiles: readonly { path: string }[]): string[] {
   const paths = [...new Set(createdFiles.map(({ path }) => path))];
   return paths.filter((path) => !paths.some((each) => path.startsWith(`${each}/`)));

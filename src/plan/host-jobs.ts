@@ -12,7 +12,7 @@ import type { ClusterView, HostView } from './view.ts';
 // This field is declared here to avoid an import cycle: a job in turn reads the plan's input.
 declare module './input.ts' {
   interface PlanInput {
-    /** Absent for an embedded cluster, which has no hosts. */
+    /** Absent for an embedded cluster, the local sandbox, which has no hosts. */
     jobs?: readonly JobPlan[];
   }
 }
@@ -35,10 +35,13 @@ export interface JobPlan {
   timer: HostTimer;
   /** The sections of the profile that have its settings. */
   fields: readonly string[];
-  /** The job changes the member's own files, so it is not set up on members that kubeadm manages. */
+  /**
+   * The job changes the member's files, as certificate renewal does. It is therefore not set up on members that kubeadm
+   * manages.
+   */
   changesMember?: true;
   isEnabled(profile: Profile): boolean;
-  /** Files that its plan compares while it is enabled. Of secrets only checksums are read. */
+  /** The files to read from a host while the job is enabled. For `secrets`, only checksums are read. */
   listFiles(profile: Profile): { files: string[]; secrets: string[] };
   /** Programs that it needs on a host. @param action narrows them to those that this action needs */
   listTools(profile: Profile, action?: Action): Tool[];

@@ -1,4 +1,7 @@
-/** Plans a host's jobs, with the installation of the programs that they need. */
+/**
+ * Plans a host's scheduled jobs (backups, alerts, certificate renewal), with the installation of the programs that they
+ * need.
+ */
 
 import type { HostFacts } from '../base/facts.ts';
 import { formatList } from '../base/format.ts';
@@ -39,6 +42,7 @@ export function planJobs(cluster: ClusterView, view: HostView): Action[] {
   // Without systemd, jobs need cron. Only apt hosts may lack it: Alpine's BusyBox includes it.
   const cron: Tool[] = getInit(facts.init).needsCron && manager === 'apt' ? ['cron'] : [];
   const isMissing = (tool: Tool) => TOOLS[tool].paths.every((path) => !facts.files[path]);
+  // kubeadm manages the files of a control plane, so a job that changes them is left out there.
   const jobActions = jobs
     .filter((job) => !(job.changesMember && view.isControlPlane))
     .flatMap((job) =>

@@ -1,4 +1,4 @@
-/** The files of a timer on a host, and its removal. Pure. */
+/** The files of a timer, which runs a scheduled job such as backups on a host, and its removal. Pure. */
 
 import type { HostFacts, InitSystem } from '../base/facts.ts';
 import type { HostTimer, HostTimerFiles } from '../etcd/host-timers.ts';
@@ -39,6 +39,7 @@ export function planTimerRemoval(timer: HostTimer, { name, facts }: JobHost, rem
   if (facts.files[timer.settings] === undefined) return [];
   const { id, title, why, cleanup = [] } = removal;
   const init = getInit(facts.init);
+  // `mend` is the kind of action that runs shell commands.
   return planAction('mend', name, {
     id: `${id}:${name}`,
     title,

@@ -35,7 +35,10 @@ export interface PlanInput extends JobInput {
   clientPlaces?: readonly ClientPlace[];
   /** What is known of an external CA. Absent until something has to be signed, and for a self-signed CA. */
   authority?: AuthorityFacts;
-  /** Hosts for which this run has no login to Vault. */
+  /**
+   * Hosts that renew their own certificates from Vault, but for which this computer has no Vault credentials to
+   * install.
+   */
   withoutLogin?: readonly string[] | undefined;
   /** Release archives; absent until a host needs one. */
   archives?: ArchivesFacts;
@@ -43,9 +46,9 @@ export interface PlanInput extends JobInput {
   allowed: Allowed;
   /** How each kind of unfinished operation is described and finished. */
   journalKinds?: JournalKinds;
-  /** A host that the profile no longer has, if it could be inspected. */
+  /** The host of a member that leaves, if it could be inspected. The profile no longer lists it. */
   retired?: { host: ProfileHost; facts: HostFacts };
-  /** etcd's own users and roles are on. Known only for upgrades to another minor version. */
+  /** etcd's authentication is on. Known only for upgrades to another minor version. */
   usesAuth?: boolean;
   /** What the running members report. During a member change, the cluster view leaves out the member that leaves. */
   observed?: ObservedCluster;
@@ -61,9 +64,9 @@ export interface PlanInput extends JobInput {
   takeOver: string[];
   /** Why the wizard could not download a newer etcd than the hosts' package. */
   downloadProblem?: string;
-  /** The release that the wizard put into the profile because the default is not published. */
+  /** The etcd version that the wizard put into the profile because its default version is not published. */
   fallbackRelease?: string;
-  /** `try`: members are processes of the current user, without root and service manager. */
+  /** Set by the command `try`: members are local processes of the current user, without root and service manager. */
   embedded?: Embedded;
   /** Reads all certificates of a PEM text, in order. @throws for an unreadable one */
   inspect(pem: string): CertificateInfo[];
@@ -77,12 +80,13 @@ export interface UnreachableHost {
   /** What failed on a host that did answer ("sudo on pi1 does not make pat root."); absent for one that did not. */
   what?: string;
   reason: string;
+  /** What the user should do, a line each. */
   next: string[];
   /** Set if the host presents a new SSH key that the user has not confirmed. */
   changedKey?: ChangedHostKey;
   /** The member whose SSH key was presented at this host's address. */
   answersAs?: string;
-  /** It was not tried, because a thief may have it. */
+  /** No login was tried, because the host may have been stolen. */
   isWithheld?: true;
 }
 
@@ -127,7 +131,7 @@ export interface ArchiveFact {
   version: string;
   bytes: number;
   unpackedBytes: number;
-  /** The folder in it that has the programs. */
+  /** The archive's top-level folder, which has the programs. */
   top: string;
   programs: string[];
 }
@@ -151,7 +155,10 @@ export interface ObservedCluster {
   users?: EtcdUsers;
 }
 
-/** The same rule as `health`: one quorum read shows that the cluster serves, however many members are down. */
+/**
+ * One successful quorum read shows that the cluster serves, however many members are down. The command `health` uses
+ * the same rule.
+ */
 export const isServing = ({ observed }: Pick<PlanInput, 'observed'>): boolean => (observed?.serving.length ?? 0) > 0;
 
 /** One TCP dial from a host (or the controller) to a member's port. */

@@ -41,7 +41,10 @@ export interface RunContext {
   signal: AbortSignal;
 }
 
-/** For a diagnosis, which installs an SSH key only if the user asks for it. */
+/**
+ * Marks password prompts as read-only. A diagnosis uses this, so that a login installs an SSH key only if the user asks
+ * for it.
+ */
 export const asReadOnly = (interaction: Interaction): Interaction => ({
   ...interaction,
   secret: (question) => interaction.secret({ ...question, isReadOnly: true }),

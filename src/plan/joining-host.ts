@@ -6,12 +6,13 @@ import { findListed, type Member } from '../etcd/members.ts';
 import { isRestore } from './allowed.ts';
 import type { PlanInput } from './input.ts';
 
-/** True for a host that becomes a member by this change, until the cluster lists it. */
+/** True for a host that joins the cluster in this run, and is not in the member list yet. */
 export const isNewcomer = ({ allowed, observed }: Pick<PlanInput, 'allowed' | 'observed'>, member: Member): boolean =>
   allowed.joining?.includes(member.name) === true && findListed(observed?.members ?? [], member) === undefined;
 
 /**
- * During a restore: true until the host has the snapshot's data. Each restore has a new token, which is written after the data.
+ * Whether a restore still has to replace the host's data. Only a restore has a `newToken`. It writes that cluster token
+ * into the configuration after the data, so a host with both is done.
  * @param configuration the text of the member's configuration file
  * @param hasWal its data directory has a write-ahead log
  */
@@ -22,8 +23,8 @@ export const isReplaced = (
 ): boolean => newToken !== undefined && !(hasWal && configuration?.includes(newToken));
 
 /**
- * In a restore that still has hosts to restore, drops what is known of the running cluster, since that cluster is about
- * to be replaced.
+ * In a restore that still has hosts to restore (`newcomer`), drops what is known of the running cluster, since that
+ * cluster is about to be replaced.
  */
 export function withoutFormerCluster(input: PlanInput, hosts: readonly { newcomer: boolean }[]): PlanInput {
   if (!isRestore(input) || !hosts.some(({ newcomer }) => newcomer)) return input;

@@ -12,8 +12,8 @@ interface JournalKind {
   /** The id of the plan's warning about the entry. Default: `operation-unfinished`. */
   findingId?: string;
   /**
-   * Any successful replay (a run that applies the whole profile) finishes the operation. That holds if the operation's
-   * changes are recorded before it starts, or if it leaves nothing half done.
+   * Any successful replay (a run that applies the whole profile) counts as finishing the operation. Set this if the
+   * operation stores its changes before it starts, so that a replay applies them, or if it leaves nothing half done.
    */
   isFinishedByReplay?: true;
   /** The replay's plan still warns about the entry, because the replay cannot make the operation's changes. */

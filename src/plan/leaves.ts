@@ -1,4 +1,7 @@
-/** Lists the certificates of a cluster, and checks existing ones against them. */
+/**
+ * Lists the leaf certificates that a cluster needs, and checks existing ones against them. A leaf's `anchor` says which
+ * CA signs it: `client`, or `peer` if peers have a separate one.
+ */
 
 import { isIP } from 'node:net';
 import { formatDays, formatRelativeTime } from '../base/format.ts';
@@ -31,7 +34,8 @@ export function listLeafSpecs(
   effectiveNames: Readonly<Record<'client' | 'peer', readonly string[]>> = { client: [], peer: [] },
 ): LeafSpec[] {
   const { allowedNames } = profile.ca;
-  // Certificates that dial a port need the name that it requires.
+  // A port may accept only certificates with a certain name: the profile's, and any that a running member still
+  // requires.
   const requiredNames = (port: 'client' | 'peer') => [
     ...(allowedNames[port] === undefined ? [] : [allowedNames[port]]),
     ...effectiveNames[port],
@@ -136,7 +140,8 @@ export function findLeafProblems(
   const addresses = compareNames(spec.ipAddresses, info.ipAddresses, normalizeIp);
   const commonName = spec.anonymous ? undefined : spec.commonName;
   const extraNames = toleratedAdditions === true ? [] : [...addresses.extra, ...names.extra];
-  // etcd identifies clients by their common name, and ignores that of servers and peers.
+  // etcd identifies clients by their common name, and ignores that of servers and peers. So an external CA may change
+  // the latter.
   const hasRightName = info.commonName === commonName || (toleratedAdditions !== false && spec.role !== 'client');
   const missingUsages = neededUsages.filter((usage) => !actualUsages.includes(usage));
   const extraUsages = toleratedAdditions === false ? actualUsages.filter((usage) => !neededUsages.includes(usage)) : [];

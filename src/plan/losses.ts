@@ -1,7 +1,7 @@
 /**
  * Separates a plan's "losses" from its other findings. A loss is something that the plan takes away, such as data,
- * access or uptime. The plan screen and every plan in plain text pass `splitPlan`, so each loss is shown beside the
- * confirmation, and nowhere else.
+ * access or uptime. Both the plan screen and the plain-text plan use `splitPlan`, so each loss is shown only once,
+ * beside the confirmation.
  */
 import { t } from '../base/language.ts';
 import { formatChange } from './applied/changes.ts';
@@ -15,7 +15,7 @@ const OTHERS = '*';
 
 /** Finding ids, the most severe first. The nested lists only keep related ids on one line. */
 const IDS_BY_SEVERITY = [
-  // The losses can be avoided.
+  // Advice on how to avoid the losses comes before them.
   'start-instead',
   // Data is lost.
   ...['cluster-ends', 'starts-empty', 'newer-data', 'last-writes', 'backup-ahead', 'snapshot-restore'],

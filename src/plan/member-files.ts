@@ -44,7 +44,8 @@ export function renderMemberFiles(cluster: ClusterView, view: HostView): MemberF
  */
 function listPeers({ input }: ClusterView, { name, hasStarted }: HostView): Member[] | undefined {
   const { joining = [], isMidMove } = input.allowed;
-  const laterJoiners = hasStarted || !joining.includes(name) ? [] : joining.slice(joining.indexOf(name) + 1);
+  const isAboutToJoin = !hasStarted && joining.includes(name);
+  const laterJoiners = isAboutToJoin ? joining.slice(joining.indexOf(name) + 1) : [];
   if (laterJoiners.length === 0 && !isMidMove) return undefined;
   const members = listMembers(input.profile).filter((member) => !laterJoiners.includes(member.name));
   // During an unfinished move to new addresses, the peer URLs are those that the cluster lists now.
@@ -54,6 +55,7 @@ function listPeers({ input }: ClusterView, { name, hasStarted }: HostView): Memb
 /** Whether the member joins or has joined an existing cluster, which its `initial-cluster-state` must say. */
 function hasJoined({ input }: ClusterView, { hasStarted, current, member, newcomer }: HostView): boolean {
   if (hasStarted) return current?.ETCD_INITIAL_CLUSTER_STATE === 'existing';
+  // A `newcomer` gets new data in this run: by joining, or from a restore, which founds a new cluster.
   if (newcomer && !isRestore(input)) return true;
   // After "member add" the cluster knows only a member's peer URL. Its name follows with its first start.
   return (

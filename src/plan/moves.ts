@@ -16,7 +16,10 @@ import { type ClusterView, type HostView, inspectFile } from './view.ts';
 export const listUrlHosts = (urls: readonly string[] = []): string[] =>
   urls.filter((url) => URL.canParse(url)).map((url) => normalizeIp(stripBrackets(new URL(url).hostname)));
 
-/** Whether the wizard has given the host its old address back only for the time of the move. */
+/**
+ * Whether the address is "borrowed": etcd-wizard has given the host its old address back only for the time of the move.
+ * OLD_ADDRESSES_FILE has the commands that remove such addresses again.
+ */
 export const isBorrowed = ({ facts }: HostView, address: string): boolean =>
   facts.files[OLD_ADDRESSES_FILE]?.content?.includes(`address del ${address}/`) === true;
 
@@ -31,11 +34,11 @@ export const findEntry = ({ input }: ClusterView, { member, hasStarted }: HostVi
 export const hasOldPeerUrl = ({ peerUrls }: EtcdMember, { member }: HostView): boolean =>
   !peerUrls.map(normalizeUrl).includes(normalizeUrl(member.peerUrl));
 
-/** The names and addresses at which the member listens or is dialed, unless they are the profile's. */
+/** The member's old names and addresses: those at which it listens or is dialed, other than the profile's. */
 export function listOldHosts(cluster: ClusterView, view: HostView): string[] {
   const { process, current, runtime, host, member, hasStarted } = view;
   if (!hasStarted) return [];
-  // After an interruption, the process may be older than its configuration.
+  // After an interruption, the process may be older than its configuration file (`current`), so both are read.
   const processSettings = process && runtime.readProcessSettings(process, {});
   const listeners = [processSettings, current].flatMap((settings) => settings?.ETCD_LISTEN_PEER_URLS?.split(',') ?? []);
   const { peerUrls = [], clientUrls = [] } = findEntry(cluster, view) ?? {};
@@ -54,8 +57,8 @@ export function isMoving(cluster: ClusterView, view: HostView): boolean {
  */
 export function listKeptAddresses(cluster: ClusterView, view: HostView): string[] {
   const { input, hosts } = cluster;
-  // A member that joins during a move dials peers on both networks.
-  // `sources` are the addresses from which the host would connect to each of them.
+  // `isMidMove`: a member change runs during an unfinished move, so peers are on both networks. The certificates need
+  // every address from which the host would connect to them (`sources`).
   if (input.allowed.isMidMove) return unique(Object.values(view.facts.sources ?? {}).map(normalizeIp));
   if (!isMove(input) || !hosts.some((each) => isMoving(cluster, each))) return [];
   const addressesInCertificate =

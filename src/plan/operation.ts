@@ -8,6 +8,7 @@ import type { Check } from './preflight/check.ts';
 import type { Action, Plan } from './types.ts';
 import type { ClusterView, HostView } from './view.ts';
 
+/** A plan's actions, with any other fields of the plan that the hook wants to set. */
 type Planned = Pick<Plan, 'actions'> & Partial<Plan>;
 
 export interface OperationPlan {
@@ -23,7 +24,10 @@ export interface OperationPlan {
   prepareHost?(cluster: ClusterView, view: HostView): { actions: Action[]; restart: string[] };
   /** Reorders, adds or drops the actions of one host. */
   arrangeHost?(cluster: ClusterView, view: HostView, actions: Action[]): Action[];
-  /** Reorders, adds or drops any actions. Its result is ignored while a certificate still waits for an external CA. */
+  /**
+   * Reorders, adds or drops any actions. The returned actions are ignored while an external CA has yet to sign a
+   * certificate.
+   */
   arrange?(cluster: ClusterView, actions: Action[]): Planned;
   /** Plans the whole run, in place of a replay's preflight checks and actions. */
   replace?(cluster: ClusterView): Planned & Pick<Plan, 'findings'>;

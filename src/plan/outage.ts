@@ -16,10 +16,13 @@ import {
 import type { Action, Plan } from './types.ts';
 import type { ClusterView, HostView } from './view.ts';
 
-/** A runtime "is shared" if the kubelet that runs the member also belongs to a Kubernetes cluster. */
+/** `isShared`: the kubelet that runs the member also belongs to a Kubernetes cluster. */
 const isKubernetesNode = (view: HostView): boolean => view.isControlPlane || view.runtime.isShared(view);
 
-/** etcd waits for the API server's watches when it stops, and the kubelet is restarted before it starts etcd again. */
+/**
+ * On a Kubernetes node a restart takes longer: etcd waits for the API server's watches when it stops, and the kubelet
+ * is restarted before it starts etcd again.
+ */
 export const estimateOutage = ({ hosts }: Pick<ClusterView, 'hosts'>): string =>
   hosts.some(isKubernetesNode) ? t`about half a minute` : t`a few seconds`;
 
@@ -41,12 +44,12 @@ function warnOfOutage(cluster: ClusterView, actions: readonly Action[]): Finding
     what: isPermanent
       ? t`The cluster will be unavailable once etcd is stopped on ${formatList(hosts)}.`
       : t`The cluster will be unavailable for ${estimateOutage(cluster)} while ${formatList(hosts, t`restarts`, t`restart`)}.`,
-    why: explain(cluster, outage),
+    why: explainOutage(cluster, outage),
     isLoss: true,
   });
 }
 
-function explain({ serves }: ClusterView, { size, isTogether, isPermanent }: Outage): string {
+function explainOutage({ serves }: ClusterView, { size, isTogether, isPermanent }: Outage): string {
   if (!serves) return t`etcd is running, and may still be serving clients that are already connected.`;
   // `size` is the number of members. The special texts below are only for a rolling restart of one or two.
   if (isPermanent || isTogether || size > 2) return t`Clients get errors or have to wait during that time.`;
@@ -55,9 +58,9 @@ function explain({ serves }: ClusterView, { size, isTogether, isPermanent }: Out
 }
 
 /**
- * Notes that the old etcd is stopped on a host that rejoins the cluster. A host that a rescue left out may still serve clients as a
- * second cluster. This is no warning, because a removed member exits and restarts all the time, and a warning that
- * comes and goes would invalidate an accepted plan.
+ * Notes that the old etcd is stopped on a host that rejoins the cluster. That etcd may still serve clients as a second
+ * cluster, if a rescue left its host out. It is a note because a changed warning invalidates an accepted plan, and this
+ * finding comes and goes: a removed member keeps exiting and restarting.
  */
 function noteFormerMembers(cluster: ClusterView, actions: readonly Action[]): Findings {
   const voters = listPresentVoters(cluster);
@@ -72,7 +75,10 @@ function noteFormerMembers(cluster: ClusterView, actions: readonly Action[]): Fi
   });
 }
 
-/** The scripts of `runtimes/static-pod/` decide on the host whether the restart is needed. */
+/**
+ * Notes that the kubelet may be restarted. The scripts of `runtimes/static-pod/` decide on the host whether that is
+ * needed.
+ */
 function noteKubeletRestarts({ hosts }: ClusterView, actions: readonly Action[]): Findings {
   const interrupted = listInterrupted(actions);
   const nodes = hosts.filter((view) => isKubernetesNode(view) && interrupted.includes(view.name));

@@ -21,16 +21,17 @@ export function findOverrides(view: HostView, wanted: Readonly<Record<string, st
   if (process === undefined || process.isEnvironmentHidden || former) return overrides;
   const startedAfterLastChange =
     (process.startedAt ?? 0) + TOLERANCE_MS > (facts.files[layout.confFile]?.changedAt ?? 0);
-  // These variables are right in the configuration file, but not in the running process.
+  // These variables are right in the configuration file (`current`), but not in the running process. ETCD_INITIAL_*
+  // matter only at the first start.
   const differingVariables = Object.keys({ ...wanted, ...process.environment }).filter(
     (name) =>
       /^ETCD_(?!INITIAL_)/.test(name) && wanted[name] === current[name] && wanted[name] !== process.environment[name],
   );
   for (const path of runtime.listOverrides(view)) {
+    // Comment lines are removed.
     const dropIn = (facts.files[path]?.content ?? '').replace(/^\s*[#;].*$/gm, '');
-    // A process that is older than its configuration may differ for that reason alone.
-    // The member's own environment file wins over a drop-in's Environment=, but not over an EnvironmentFile= that is
-    // read after it.
+    // The member's environment file wins over a drop-in's Environment=, but not over a drop-in's EnvironmentFile=. Such
+    // a file gets the blame only if the process started after the last change; an older process differs anyway.
     const loadsOtherFile = startedAfterLastChange && /^\s*EnvironmentFile\s*=/m.test(dropIn);
     for (const name of differingVariables) {
       const setsExtraVariable = !(name in wanted) && dropIn.includes(`${name}=`);

@@ -35,14 +35,16 @@ export const listOwnerSamples = (layout: Layout): (string | undefined)[] => [
 
 /** @returns the repair, and why a running member is restarted for it */
 export function planOwners(view: HostView): { actions: Action[]; restart: string[] } {
+  // `isOurs`: the host has this cluster's configuration or certificates.
   const { name, facts, isOurs, service } = view;
   if (!belongsToEtcdUser(view)) return { actions: [], restart: [] };
   const wrongDataFiles = listWrongDataOwners(view);
-  const [wrongFile] = [...wrongDataFiles, ...listWrongVersionOwners(view)];
+  const [wrongFile] = [...wrongDataFiles, ...listWrongCertificateOwners(view)];
   if (wrongFile === undefined) return { actions: [], restart: [] };
   // The member is stopped for a change of its data: with its old user ID it would lose access halfway, and create more
   // files under that ID. Certificates are only read, at each handshake.
   const needsStop = wrongDataFiles.length > 0 || !runsAsEtcd(view);
+  // Without a stop, only the certificates' folder (`versions`) is repaired.
   const folders = listOwnedFolders(view).filter(({ scope }) => needsStop || scope === 'versions');
   const stop = needsStop && isOurs && service?.exists ? [getInit(facts.init).start(service.name, 'stop')] : [];
   const actions = planAction('mend', name, {
@@ -75,15 +77,15 @@ function listWrongDataOwners(view: HostView): FileFact[] {
   const data = isOurs ? findFiles(view, listDataSamples(layout)) : [];
   const log = findFiles(view, [layout.openrc?.logFile]);
   return [
-    // The repair follows no links, so it could never change what lies behind one.
+    // A group of files with a symlink (`target`) is skipped: the repair follows no links, so it could never correct it.
     ...[data, log].flatMap((files) => (files.some(({ target }) => target) ? [] : files.filter(isOfAnotherUser))),
     ...listInaccessibleHome(view),
   ];
 }
 
-function listWrongVersionOwners(view: HostView): FileFact[] {
+function listWrongCertificateOwners(view: HostView): FileFact[] {
   const versions = findFiles(view, [getVersionsFolder(view.layout), getVersionLink(view.layout)]);
-  return versions.filter((folder) => folder.kind === 'folder' && hasForeignOwner(folder));
+  return versions.filter((folder) => folder.kind === 'folder' && hasWrongCertificateOwner(folder));
 }
 
 /**
@@ -98,7 +100,8 @@ function runsAsEtcd(view: HostView): boolean {
 const isOfAnotherUser = ({ owner }: FileFact): boolean => owner !== 'etcd';
 
 /** For the certificates' folders, which need the group etcd, and root or etcd as their owner. */
-const hasForeignOwner = ({ owner, group }: FileFact): boolean => group !== 'etcd' || !['root', 'etcd'].includes(owner);
+const hasWrongCertificateOwner = ({ owner, group }: FileFact): boolean =>
+  group !== 'etcd' || !['root', 'etcd'].includes(owner);
 
 /**
  * The package's home folder, if it belongs to a former user ID and etcd cannot enter it. Debian's package closes that
@@ -133,6 +136,7 @@ function listOwnedFolders(view: HostView): OwnedFolder[] {
 function listCommands({ path, scope }: OwnedFolder): string[] {
   if (scope === 'folder') return [`chown -h etcd:etcd ${quote(path)}`];
   if (scope !== 'versions') return [`chown -hR etcd:etcd ${quote(`${path}/`)}`];
+  // The versions of the certificates belong to root:etcd, the files in them to etcd, and the links to them to root.
   const versions = quote(`${path}/.versions`);
   return [
     `chown -hR root:etcd ${versions}`,

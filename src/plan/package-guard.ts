@@ -29,7 +29,7 @@ const DROP_CACHES = 'rm -f /var/cache/apt/pkgcache.bin /var/cache/apt/srcpkgcach
 export function planPackageGuard(view: HostView): Action[] {
   const { name, facts } = view;
   if (!needsGuard(view)) return planGuardRemoval(view, t`The member no longer needs this protection.`);
-  // A power cut may leave the file empty.
+  // The guard is already in place. An empty file, as after a power cut, is written again.
   if ((facts.files[GUARD_FILE]?.size ?? 0) > 0) return [];
   return planAction('mend', name, {
     id: `protect-package:${name}`,

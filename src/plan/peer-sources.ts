@@ -50,7 +50,10 @@ export function findUnexpectedSources(
   });
 }
 
-/** Source addresses that etcd on a host would look up by name. Usually empty. */
+/**
+ * The unexpected addresses from which other members would dial this host. They are in no peer certificate, so etcd has
+ * to look up their names. Usually empty.
+ */
 export const listUnnamedSources = (profile: Profile, facts: readonly HostFacts[], host: string): string[] => [
   ...new Set(
     findUnexpectedSources(profile, facts)
@@ -60,9 +63,10 @@ export const listUnnamedSources = (profile: Profile, facts: readonly HostFacts[]
 ];
 
 /**
- * etcd's isHostInDNS: compares the names of the address (wildcards match by their ending), then the addresses of the names.
- * @param reverse names that the receiving host has for the address
- * @param resolves what the receiving host has for names
+ * Mirrors etcd's isHostInDNS: a peer is accepted if the reverse lookup of its address gives one of its certificate's
+ * `dnsNames`, or if one of those names resolves to the address.
+ * @param reverse the receiving host's reverse lookup of the address
+ * @param resolves by name, the addresses that the receiving host resolves it to
  */
 export function isPeerAccepted(
   address: string,

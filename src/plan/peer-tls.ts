@@ -24,7 +24,10 @@ import { renderMemberFiles } from './member-files.ts';
 import type { Action, FileChange } from './types.ts';
 import type { ClusterView, HostView } from './view.ts';
 
-/** True for the doctor's fix. A replay (a run that applies the profile) does so only for a cluster that is being adopted. */
+/**
+ * Whether this run may switch peer URLs to https. The doctor's fix may, and so may a replay (a run that applies the
+ * whole profile) while the cluster is being adopted.
+ */
 export const canChangePeerUrls = (input: PlanInput): boolean =>
   input.allowed.peerUrls === 'https' || (canServeWithoutTls(input.state) && !postponesOtherWork(input));
 
@@ -38,8 +41,8 @@ const findHttpMember = ({ input }: ClusterView, { name }: HostView): EtcdMember 
     : undefined;
 
 /**
- * The hosts in the order of the first round, in which every member listens as listed. Those listed with https come first: an interrupted
- * run switched them halfway, and peers cannot reach them until they listen with TLS.
+ * Orders the hosts for the first round, and marks those that keep http in it. Hosts that the member list has with https
+ * come first: if an interrupted run switched one halfway, its peers cannot reach it until it listens with TLS.
  */
 export function orderFirstRound(cluster: ClusterView, views: readonly HostView[]): HostView[] {
   const httpHosts = views.filter((view) => findHttpMember(cluster, view));
@@ -59,9 +62,9 @@ export const planSecondRound = (cluster: ClusterView, views: readonly HostView[]
 function planMemberSwitch(cluster: ClusterView, view: HostView, member: EtcdMember): Action[] {
   const { name, layout } = view;
   const peerUrls = member.peerUrls.map(toHttps);
-  const before = renderMemberFiles(cluster, { ...view, peerScheme: 'http' }).files;
+  const filesWithHttp = renderMemberFiles(cluster, { ...view, peerScheme: 'http' }).files;
   const files = renderMemberFiles(cluster, view).files.flatMap(({ path, text, owned }): FileChange[] => {
-    const textWithHttp = before.find((each) => each.path === path)?.text;
+    const textWithHttp = filesWithHttp.find((each) => each.path === path)?.text;
     return textWithHttp === undefined || textWithHttp === text
       ? []
       : [{ path, content: { kind: 'text', text }, ...owned, change: 'replace', before: textWithHttp }];

@@ -61,7 +61,8 @@ export function getPhase(plan: Plan, action: Action): Phase {
   const usualPhase = action.column ?? PHASE_OF[action.kind];
   // An uninstall has only two phases.
   if (plan.removal) return usualPhase === 'stop' ? 'stop' : 'remove';
-  // `mend` is the general kind for shell commands, which also removes timers.
+  // The last round of a plan deals with timers. `mend` actions (plain shell commands) do not count, since they also
+  // remove timers.
   const setsUpTimer = action.kind !== 'mend' && (action.round === LAST_ROUND || action.kind === 'install-tools');
   if (usualPhase === undefined && setsUpTimer) return 'schedule';
   // In a restore, actions without a phase of their own belong to the restore.
@@ -77,7 +78,11 @@ export function getPhase(plan: Plan, action: Action): Phase {
  * Whether the run ends with a verification of the cluster. It does not after an uninstall, while certificates wait for
  * an external CA, or if more steps are still to be planned.
  */
-export const isVerified = ({ removal, waiting, unfinished }: Plan): boolean => !(removal || waiting || unfinished);
+export const isVerified = ({
+  removal: isUninstall,
+  waiting: missingCertificates,
+  unfinished: hasUnplannedSteps,
+}: Plan): boolean => !(isUninstall || missingCertificates || hasUnplannedSteps);
 
 export const VERIFICATION = t`test every TLS connection, a write and a read`;
 

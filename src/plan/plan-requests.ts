@@ -12,7 +12,7 @@ import type { Action, Waiting } from './types.ts';
 import type { ClusterView, HostView } from './view.ts';
 
 export interface RequestPlan {
-  /** Absent if all requested certificates are here. */
+  /** The certificates that the external CA has yet to sign. Absent if none is missing. */
   waiting?: Waiting;
   /**
    * Whether the host's changes have to wait: its own certificates are missing, or the cluster cannot start before it
@@ -32,11 +32,14 @@ export function planRequests(cluster: ClusterView): RequestPlan | undefined {
   if (!hasExternalCa(input)) return undefined;
   const dueByHost = new Map(hosts.map((view) => [view.name, checkHostCertificates(cluster, view).filter(isDue)]));
   const { joining } = input.allowed;
-  // A renewal may wait for weeks. Meanwhile members can leave and join: only the newcomer's certificates are needed.
-  // So an operation that does only its own work needs just those, unless it moves all members to new addresses.
+  // Whether the run needs this host's certificates. The CA may take weeks to sign a renewal, and members must be able
+  // to join or leave meanwhile. So an operation that does only its own work needs just those of joining hosts, unless
+  // it moves all members to new addresses.
   const isNeeded = (host: string) => !postponesOtherWork(input) || isMove(input) || joining?.includes(host) === true;
+  // The controller is this computer, which stores the clients' certificates.
   const clients = isNeeded('controller') ? checkClientCertificates(cluster).filter(isDue) : [];
-  const neededLeaves = [...[...dueByHost].flatMap(([host, leaves]) => (isNeeded(host) ? leaves : [])), ...clients];
+  const neededHostLeaves = [...dueByHost].flatMap(([host, leaves]) => (isNeeded(host) ? leaves : []));
+  const neededLeaves = [...neededHostLeaves, ...clients];
   const missing = neededLeaves.filter(isMissing).map(({ leaf }) => leaf.id);
   // A running cluster is renewed member by member. A new or stopped one only starts when all certificates are there.
   const waitsForAll = state !== 'running' && missing.length > 0;
@@ -87,6 +90,7 @@ function planRequest(host: string, leaves: readonly DueLeaf[], folder: string | 
   const leavesWithoutRequest = leaves.filter(({ request }) => !request);
   if (leavesWithoutRequest.length === 0) return [];
   const reason = [...new Set(leavesWithoutRequest.flatMap(({ reasons }) => reasons))].join(', ');
+  // A host's certificate is named by the last part of its id, such as "server" in `pi1/server`.
   const names = leavesWithoutRequest.map(({ leaf }) =>
     folder === undefined ? t`the client ${leaf.commonName}` : leaf.id.slice(leaf.id.lastIndexOf('/') + 1),
   );

@@ -47,8 +47,9 @@ import { planUsers } from './users.ts';
 import { buildClusterView, type ClusterView, type HostView, isRunning } from './view.ts';
 
 /**
- * Plans how to bring the hosts to the profile's state. A `stop` finding means no actions. Otherwise the controller comes first, then
- * host by host; in a running cluster in the order in which members are restarted.
+ * Plans how to bring the hosts to the profile's state. A plan with a blocking (`stop`) finding has no actions.
+ * Otherwise the controller's actions come first, then those of each host. In a running cluster, the hosts are in
+ * restart order.
  */
 export function planCluster(input: PlanInput, operation: OperationPlan = {}): Plan {
   const cluster = buildClusterView(input);
@@ -111,7 +112,7 @@ function planSteps(
   operation: OperationPlan,
   requests: RequestPlan | undefined,
 ): Action[] {
-  const isWaiting = requests?.waiting !== undefined;
+  const lacksCertificates = requests?.waiting !== undefined;
   const orderedHosts = orderRestarts(cluster);
   const planHost = (view: HostView): Action[] => {
     if (requests?.isHeldBack(view.name)) return requests.actionsFor(view);
@@ -120,13 +121,15 @@ function planSteps(
     return operation.arrangeHost?.(cluster, view, actions) ?? actions;
   };
   return [
+    // The step that begins a phase of a CA rotation, if this run does so.
     ...planPhase(input.state),
-    ...(isWaiting ? [] : planRaftSnapshot(cluster)),
+    ...(lacksCertificates ? [] : planRaftSnapshot(cluster)),
     ...planController(cluster, requests),
-    ...orderFirstRound(cluster, orderedHosts).filter(isParticipant(cluster)).flatMap(planHost),
+    // The first round sets up each host. A second one switches peers from http to https, where that is needed.
+    ...orderFirstRound(cluster, orderedHosts).filter(createHostFilter(cluster)).flatMap(planHost),
     // No member listens with TLS before all can dial with it.
-    ...(isWaiting ? [] : planSecondRound(cluster, orderedHosts)),
-    ...(isWaiting || isRenewal(input) ? [] : planUsers(cluster)),
+    ...(lacksCertificates ? [] : planSecondRound(cluster, orderedHosts)),
+    ...(lacksCertificates || isRenewal(input) ? [] : planUsers(cluster)),
   ];
 }
 
@@ -136,7 +139,8 @@ function buildPlan(input: PlanInput, cluster: ClusterView, operation: OperationP
   const findings = preflight(cluster, operation.check);
   if (isBlocked({ findings })) return { ...base, findings, actions: [], ...operation.unblock?.(cluster, findings) };
   const requests = planRequests(cluster);
-  // The configuration depends on etcd's version, which apt knows only once it has its lists. Such hosts get the package first.
+  // The configuration depends on etcd's version, which is unknown until the package manager has its lists. Such hosts
+  // get the package first, and the rest is planned afterward (`unfinished`).
   const installsNow = !isRenewal(input) && !requestsComeFirst(cluster, requests);
   const hostsWithoutVersion = cluster.hosts.filter((view) => view.needsPackage && view.version === undefined);
   if (installsNow && hostsWithoutVersion.length > 0)
@@ -146,13 +150,13 @@ function buildPlan(input: PlanInput, cluster: ClusterView, operation: OperationP
       actions: hostsWithoutVersion.flatMap(planInstallation),
       unfinished: true,
     };
-  const waiting = requests?.waiting;
+  const missingCertificates = requests?.waiting;
   const steps = planSteps(input, cluster, operation, requests);
   const arranged = operation.arrange?.(cluster, steps);
-  // An operation's own steps wait for the external CA. For example, a member leaves only when its successor has
-  // certificates.
+  // While an external CA has yet to sign, an operation that arranges the steps gets only the signing requests and the
+  // controller's actions. For example, a member leaves only when its successor has certificates.
   const actions =
-    waiting && arranged
+    missingCertificates && arranged
       ? steps.filter(({ kind, host }) => kind === 'request' || host === 'controller')
       : (arranged?.actions ?? steps);
   const unwritable = listUnwritable(findings, actions);
@@ -179,17 +183,17 @@ function buildPlan(input: PlanInput, cluster: ClusterView, operation: OperationP
       noteRenewals(cluster),
       warnOfOverrides(cluster),
       requests?.findings,
-      waiting && noteWaiting(cluster, waiting, actions),
+      missingCertificates && noteWaiting(cluster, missingCertificates, actions),
     ]),
     actions: actions.toSorted((a, b) => (a.round ?? 1) - (b.round ?? 1)),
-    ...(waiting && { waiting }),
+    ...(missingCertificates && { waiting: missingCertificates }),
     ...(isRenewal(input) && { renewal: true as const }),
   };
 }
 
 /**
- * With an external CA, requests are written before anything is installed: signing may take days. Until the CA is examined, any due
- * certificate may need a request.
+ * Whether signing requests are written before anything is installed, since an external CA may take days. Until that CA
+ * has been examined (`input.authority`), any certificate that has to be issued may need a request.
  */
 function requestsComeFirst(cluster: ClusterView, requests: RequestPlan | undefined): boolean {
   const { input, hosts, state } = cluster;
@@ -208,8 +212,8 @@ export function listLeavesToSign({ actions }: Plan): LeafSpec[] {
 }
 
 /**
- * An external CA is examined, which may need a login to Vault, only if something has to be signed, or if the profile names another place
- * than when the cluster was last verified.
+ * Whether the external CA has to be examined, which may need a login to Vault. That is so if something has to be
+ * signed, or if the profile has changed the CA's location (`caPlace`) since the cluster was last verified.
  */
 export function needsAuthority({ profile, state }: Pick<PlanInput, 'profile' | 'state'>, plan: Plan): boolean {
   if (plan.removal || profile.ca.source === 'self-signed' || isBlocked(plan)) return false;
@@ -225,6 +229,7 @@ export function needsAuthority({ profile, state }: Pick<PlanInput, 'profile' | '
  */
 function planController(cluster: ClusterView, requests: RequestPlan | undefined): Action[] {
   const { anchors, ca, input } = cluster;
+  // The cluster's "own" CA is one that etcd-wizard creates: self-signed, or an intermediate below an external CA.
   const hasOwnCa = hasOwnAuthority(input.profile);
   const missingCas = anchors.filter((anchor) => input.state.ca[anchor] === undefined);
   // An adopted cluster without TLS gets its CA from its first replay, not from another operation. `former` marks a
@@ -268,11 +273,11 @@ function describeNewCas(anchors: readonly string[], parent: string | undefined):
  * Selects the hosts that the run may change. Usually that is all of them. A member change touches only the joining
  * hosts while adopted members still have their original setup, or while a move to new addresses is unfinished.
  */
-const isParticipant = ({ input, hosts }: ClusterView) => {
+const createHostFilter = ({ input, hosts }: ClusterView) => {
   const { allowed } = input;
   const hasUnconvertedMembers = postponesOtherWork(input) && hosts.some(({ former }) => former !== undefined);
-  return ({ name }: HostView): boolean =>
-    !(hasUnconvertedMembers || allowed.isMidMove) || allowed.joining?.includes(name) === true;
+  const touchesOnlyJoiningHosts = hasUnconvertedMembers || allowed.isMidMove;
+  return ({ name }: HostView): boolean => !touchesOnlyJoiningHosts || allowed.joining?.includes(name) === true;
 };
 
 /** Members that are down come first, the leader last: each change of leader costs an election. */
@@ -306,6 +311,7 @@ function warnOfPausedUsers(actions: readonly Action[]): Findings {
 function noteRenewals(cluster: ClusterView): Findings {
   const { now } = cluster.input;
   return cluster.hosts.flatMap((view) => {
+    // A certificate with `reasons` is already replaced by this plan.
     const due = checkHostCertificates(cluster, view).filter(
       ({ found, reasons }) => reasons.length === 0 && found !== undefined && isRenewalDue(found, now),
     );

@@ -24,7 +24,10 @@ export interface LossContext {
   isValid(client: string): boolean;
 }
 
-/** @returns false if the change takes nothing away */
+/**
+ * @param all every change of the plan, including this one
+ * @returns false if the change takes nothing away
+ */
 type DescribeLoss = (change: Difference, context: LossContext, all: readonly Difference[]) => string | false;
 
 /** The entries that the change removes from a list. Hosts are named by their address. */
@@ -38,6 +41,7 @@ const describeFewerBackups: DescribeLoss = ({ from, to }, { backups }) => {
   const surplusByHost = (backups ?? [Number(from)]).map((count) => count - Number(to));
   const largestSurplus = Math.max(...surplusByHost);
   if (Number(to) >= Number(from) || largestSurplus <= 0) return false;
+  // An exact number is given only if the backups were counted, and all hosts lose equally many.
   if (backups && surplusByHost.every((count) => count === largestSurplus))
     return t`deletes ${formatCount(largestSurplus, 'backup')} on each host, and replaces one more`;
   return t`deletes up to ${formatCount(largestSurplus, 'backup')} on each host`;
@@ -67,11 +71,13 @@ function staysConnected(
   return isObject(removedHost) && hosts.some(({ address }) => address === removedHost.address);
 }
 
+/** For the fields `consumers.KIND`, which list the hosts on which a client program gets its certificates installed. */
 const describeDisconnectedProgram: DescribeLoss = (change, { profile }, all) => {
-  const dropped = listRemoved(change).filter((name) => !staysConnected(name, change.path[1], profile, all));
+  const [, programKind] = change.path;
+  const droppedHosts = listRemoved(change).filter((name) => !staysConnected(name, programKind, profile, all));
   // The removed value was `true`, or a section that contains it, such as `connected: true`.
   const isTurnedOff = change.to === undefined && JSON.stringify(change.from).includes('true');
-  return (dropped.length > 0 || isTurnedOff) && t`the installed files stay valid, but are no longer renewed`;
+  return (droppedHosts.length > 0 || isTurnedOff) && t`the installed files stay valid, but are no longer renewed`;
 };
 
 /**
@@ -93,6 +99,7 @@ const LOSSES: Readonly<Record<string, DescribeLoss>> = {
     to ? t`certificates without this name are rejected` : t`any certificate from the CA is accepted`,
   'certificates.clients.*': describeRemovedClient,
   'certificates.clients.*.access': ({ path, to }) =>
+    // `path[2]` is the client's name.
     to ? t`${path[2]} can use no other keys` : t`${path[2]} can read and write everything`,
   'certificates.extraSans': describeRemovedNames,
   'hosts.*.dnsNames': describeRemovedNames,

@@ -1,7 +1,7 @@
 /**
  * An operation, such as an upgrade, applies only the profile's fields that it owns. The user's other unapplied edits
- * normally wait for a replay (a run that applies the whole profile). This file checks on the hosts whether they can:
- * an interrupted run may have begun to apply one. The "record" is the file on each member with the last applied
+ * normally wait for a replay (a run that applies the whole profile). This file checks that each edit can wait:
+ * an interrupted run may have begun to apply it. The "record" is the file on each member with the last applied
  * settings, and the "seen record" is this computer's copy of it.
  */
 
@@ -31,17 +31,20 @@ interface PendingEdits {
 }
 
 /**
- * An edit that is in neither list stays in the run's profile, and is left to `index.ts`.
+ * Divides the edits into those that wait and those that the run needs. An edit that is in neither list stays in the
+ * run's profile, and `index.ts` decides about it.
  * @param cluster as read with the profile that lacks the edits
  */
 export function sortEdits(cluster: ClusterView, { wantedProfile, seenRecord, edits }: PendingEdits): SortedEdits {
   // A blank host does not have this cluster's settings yet.
   const blankHosts = cluster.hosts.filter((view) => !hasSettings(view, seenRecord));
-  // On blank hosts no settings are in effect, so nothing waits. If no host could be read, they may well have the cluster.
+  // If all hosts are blank, no settings are in effect, so no edit waits. An empty host list does not count as that: it
+  // only means that no host could be read.
   if (cluster.hosts.length > 0 && blankHosts.length === cluster.hosts.length)
     return { waitingEdits: [], neededEdits: [] };
 
-  // If another computer has changed a field since, the old value in this computer's record is out of date.
+  // Edits of fields that another computer has changed since are left out: the seen record no longer has their old
+  // values.
   const record = findRecord(cluster.input.facts);
   const newerChanges =
     record && record.serial >= seenRecord.serial ? listDifferences(seenRecord.profile, record.profile) : [];
@@ -50,7 +53,7 @@ export function sortEdits(cluster: ClusterView, { wantedProfile, seenRecord, edi
   const effectiveSettings = readEffectiveSettings(cluster, wantedProfile, seenRecord.profile);
   const editsNotInEffect = keepOverlapping(editsToSort, listDifferences(effectiveSettings, wantedProfile));
   const isPartlyApplied = (edit: Difference): boolean => {
-    if (isInJournal(cluster, edit)) return true;
+    if (isOfUnfinishedOperation(cluster, edit)) return true;
     if (isRelease(edit)) return hasNewRelease(cluster, wantedProfile);
     if (isReadableFromHosts(edit)) return !editsNotInEffect.includes(edit);
     return isServedWith(cluster, wantedProfile, edit);
@@ -76,18 +79,20 @@ function hasSettings(
   // etcd may have refused the first settings, and the edit may be their correction.
   const isFirstSetup = serial === BEFORE_FIRST;
   if (isFirstSetup && !hasStarted) return false;
-  // An interrupted restore has replaced the token. It has left the old record in place, unless the host was blank.
+  // Another token means another cluster of the same name, unless the host has a record: an interrupted restore replaces
+  // the token, but leaves the old record in place.
   return current?.ETCD_INITIAL_CLUSTER_TOKEN === profile.etcd.token || facts.files[RECORD_FILE] !== undefined;
 }
 
 /**
- * Whether the edit is one that an unfinished operation has written into the profile: a move, a revocation or a member
- * change.
+ * Whether an unfinished operation has written this edit into the profile: a move to new addresses, the revocation of a
+ * client, or a member change.
  */
-function isInJournal({ input }: ClusterView, edit: Difference): boolean {
-  return (input.state.operations ?? []).some(({ kind, members, decided: { client } }) => {
+function isOfUnfinishedOperation({ input }: ClusterView, edit: Difference): boolean {
+  return (input.state.operations ?? []).some(({ kind, members, decided: { client: revokedClient } }) => {
     if (kind === 'addresses') return isAddress(edit);
-    if (client !== undefined) return ownFields(['certificates', 'clients', client])(edit) && edit.to === undefined;
+    if (revokedClient !== undefined)
+      return ownFields(['certificates', 'clients', revokedClient])(edit) && edit.to === undefined;
     return ownFields(...members.map((name) => ['hosts', name]))(edit);
   });
 }
@@ -106,6 +111,7 @@ function hasNewRelease({ input: { profile }, hosts }: ClusterView, wantedProfile
   if (version === undefined || version === findVersion(profile)) return false;
   return hosts.some(({ configuredCluster, facts: { etcd }, podVersion }) => {
     if (configuredCluster !== profile.name) return false;
+    // An etcd from a release archive is reached through this link. Any other path is a package's or the user's.
     if (wantedProfile.etcd.install === 'archive' && etcd?.path !== getProgramLink('etcd')) return false;
     return (podVersion ?? etcd?.version) === version;
   });

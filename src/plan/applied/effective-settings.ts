@@ -18,7 +18,9 @@ import { renderMemberFiles } from '../member-files.ts';
 import { readNotifySettings, readSnapshotSettings } from '../timer-settings.ts';
 import { type ClusterView, type HostView, inspectChain } from '../view.ts';
 
-/** @param recordedSettings without a record, the wanted profile stands in for what the hosts do not show */
+/**
+ * @param recordedSettings the settings in the record. If absent, the wanted profile supplies what the hosts do not show
+ */
 export function readEffectiveSettings(
   cluster: ClusterView,
   wantedProfile: Profile,
@@ -59,7 +61,8 @@ function readSnapshots(
     return toHours(schedule.every) === toHours(wantedInterval) ? { ...schedule, every: wantedInterval } : schedule;
   });
   const otherSchedules = schedules.filter((each) => !isDeepStrictEqual(each, wantedProfile.snapshots));
-  // A new member may be the only one with the profile's first schedule, which is then not in effect yet.
+  // If the record has no schedule, and only some hosts (such as a new member) have the wanted one, it is not in effect
+  // yet.
   const isOnlyOnNewHosts = otherSchedules.length === 0 && schedules.length < hosts.length;
   if (assumedSettings.snapshots === undefined && isOnlyOnNewHosts) return undefined;
   const recordedSchedule = otherSchedules.find((each) => isDeepStrictEqual(each, assumedSettings.snapshots));
@@ -75,7 +78,8 @@ function readNotify(hosts: readonly HostView[], { notify }: Profile): Profile['n
 const HANDSHAKE_FLAGS = /^(?:cipher-suites|tls-.+|enable-grpc-gateway)$/;
 
 /**
- * Whether a repair can rule out this value of a flag as the fault, because one of the cluster's members runs with it.
+ * Whether a repair (`doctor --fix`) can rule out this value of a flag as the fault, because a member runs with it.
+ * `foreign` processes are not members.
  */
 function isHarmless(hosts: readonly HostView[], flag: string, value: string | undefined): boolean {
   if (HANDSHAKE_FLAGS.test(flag)) return false;
@@ -116,17 +120,19 @@ function readExtraArgs(
   // Without a record, only two or more hosts of a serving cluster can tell a setting from drift.
   if (!recordedSettings && (hosts.length < 2 || !cluster.serves)) return flags;
   const wantedVariables = renderAsWritten(cluster, firstHost);
+  // `current` has the variables in a host's present configuration file.
   const flagsOnlyOnHost = Object.keys(firstHost.current ?? {})
     .filter((name) => name.startsWith('ETCD_') && !(name in wantedVariables))
     .map((name) => name.slice('ETCD_'.length).toLowerCase().replaceAll('_', '-'));
   for (const flag of unique([...Object.keys({ ...flags, ...recordedSettings?.etcd.extraArgs }), ...flagsOnlyOnHost])) {
     const values = hosts.map(({ current }) => current?.[toVariableName(flag)]);
     const [firstValue] = values;
-    const isShared = hosts.length > 1 && values.every((value) => value === firstValue);
+    const isSameOnAllHosts = hosts.length > 1 && values.every((value) => value === firstValue);
     const isWorking = isRepair(cluster.input) ? isHarmless(hosts, flag, firstValue) : cluster.serves;
-    const isSetting = isShared && isWorking;
+    const isSetting = isSameOnAllHosts && isWorking;
     // The hosts already have the wanted value.
     if (isSetting && firstValue === wantedVariables[toVariableName(flag)]) continue;
+    // Drift is ignored in favor of the recorded value. The result counts only if most hosts have it.
     const effectiveValue =
       recordedSettings && !isSetting ? recordedSettings.etcd.extraArgs[flag]?.toString() : firstValue;
     const hasMajority = values.filter((value) => value === effectiveValue).length > hosts.length / 2;
@@ -171,8 +177,8 @@ function readExtraSans(
     .filter(isSigned)
     .filter((name) => assumedNames.includes(name) || !standardNames.includes(name));
 
-  // A name that no profile lists counts, too, if all certificates have it. A single certificate does not tell its host's names from
-  // shared ones, but a renewal keeps both.
+  // A name that no profile lists counts, too, if all certificates have it. That takes two certificates, to tell a
+  // host's own names from shared ones. One is enough for the renewal of a single member, which keeps both kinds.
   const minCertificates = isRenewal(cluster.input) && wantedProfile.hosts.length === 1 ? 1 : 2;
   // An external CA may add names of its own.
   if (namesByCertificate.length < minCertificates || wantedProfile.ca.source !== 'self-signed') return confirmedNames;
@@ -185,7 +191,7 @@ function readExtraSans(
   return [...confirmedNames, ...sharedNames.filter((name) => !explainedNames.includes(name))];
 }
 
-/** The clients, with the limits that etcd's own users and roles give them now. */
+/** The clients, each with the key prefixes (`access`) to which etcd's users and roles limit it now. */
 function readClients(
   { input: { observed }, serves }: ClusterView,
   assumedSettings: Profile,

@@ -11,7 +11,9 @@ import type { Profile, ProfileFile } from '../../profile/schema.ts';
 import type { SeenRecord } from './record.ts';
 
 export interface History {
-  /** The profile that the run is asked to apply, with the operation's own edit. It also has the hosts that this run leaves out. */
+  /**
+   * The profile that the run is asked to apply, including `ownEdit`. It also has the hosts that this run leaves out.
+   */
   wantedProfile: Profile;
   /**
    * The profile as this computer stores it, before the operation's own edit. Absent if the user chose the wanted profile on purpose: by
@@ -22,7 +24,7 @@ export interface History {
   bypassedProfile?: Profile | undefined;
   /** The change that the operation itself makes to the profile, such as adding a host. */
   ownEdit?: ((file: ProfileFile) => ProfileFile) | undefined;
-  /** The fields that the operation takes from the profile. Default: none. */
+  /** Selects the fields that the operation "owns", that is, takes from the profile. Default: none. */
   owns?: Owns | undefined;
   /** Pending edits that the operation does not own, but applies anyway. Set by `engine/scope.ts`. */
   neededEdits?: readonly Difference[];

@@ -60,6 +60,7 @@ export interface NextRecord {
   isProfileOutdated: boolean;
 }
 
+/** Plans a run. An urgent one, such as a repair, leaves out the hosts that are unreachable or have lost their data. */
 export function planWithHistory(
   inputOfAllHosts: PlanInput,
   operation: OperationPlan | undefined,
@@ -80,7 +81,7 @@ function planInScope(input: PlanInput, operation: OperationPlan | undefined, his
   const { wantedProfile, seenRecord, waitingEdits = [] } = history;
   const cluster = buildClusterView(input);
   const replayCommand = `etcd-wizard replay ${cluster.profileArg}`;
-  // An operation with a plan of its own and without an edit, such as a restart, applies no setting.
+  // An operation that replaces the whole plan and does not edit the profile, such as a restart, applies no setting.
   if (operation?.replace && history.ownEdit === undefined)
     return noteUnappliedFields(planCluster(input, operation), waitingEdits, replayCommand);
 
@@ -95,7 +96,8 @@ function planInScope(input: PlanInput, operation: OperationPlan | undefined, his
   // An outdated CA or profile is reported alone. Other findings would only be its consequences, with advice that undoes more.
   const outdatedCa = record && checkAuthorities(cluster, record);
   if (outdatedCa) return { ...plan, actions: [], findings: [outdatedCa] };
-  // An operation that takes no field from an outdated profile undoes nothing. A renewal can do without its fields.
+  // An outdated profile stops only a run that takes fields from it, or that is blocked anyway. A renewal owns fields,
+  // but can do without them.
   const takesFields = history.owns !== undefined && !isRenewal(input);
   if (record && isProfileOutdated && (takesFields || isBlocked(plan))) {
     const findings = [stopForProfile(cluster, record, seenRecord)];
@@ -132,6 +134,7 @@ function decideScope(input: PlanInput, { cluster, operation, settings, history }
   const differences = listDifferences(applyOwnEdit(settings.effectiveSettings, history), wantedProfile);
   const allUnseenChanges = savedProfile ? listUnseenChanges(cluster, settings, savedProfile, seenRecord) : [];
   const unseenChanges = keepOverlapping(differences, allUnseenChanges);
+  // Nothing beyond that edit is applied from an outdated profile, or by an operation that replaces the whole plan.
   if (unseenChanges.length > 0 || operation?.replace) return { unseenChanges, keptSettings: differences };
   if (isFirstSetup(input)) return { unseenChanges, keptSettings: [] };
   return { unseenChanges, keptSettings: differences.filter((each) => !mustApply(each, input, settings, history)) };
@@ -145,6 +148,7 @@ function mustApply(difference: Difference, input: PlanInput, settings: Settings,
   const isNeeded = keepOverlapping([difference], neededEdits).length > 0;
   if (isNeeded && !isRenewal(input)) return true;
   if (isPausedLimit(difference, input, settings.recordedSettings, wantedProfile)) return true;
+  // Every run follows a new way to reach the same CA, release or client, and the removal of a client's host.
   if (changesOnlyAccess(difference, settings.effectiveSettings, wantedProfile)) return true;
   if (dropsClientHost(difference)) return true;
   // Any other operation stops for a setting that it cannot keep, but a restore cannot wait for a replay.
@@ -185,8 +189,8 @@ interface Outcome {
 
 /**
  * The next record has the wanted profile, except that kept settings keep their old values.
- * @returns undefined if those values would come from a record that only a minority has and this computer has not seen. One member must
- *   not get its values to the others through a run that does not show them.
+ * @returns undefined if the old values would come from an untrusted record: one that only a minority has, and that this
+ *   computer has not seen. Otherwise a single member could spread its values to the others without the user's review.
  */
 function buildNextRecord(
   { record, recordedSettings, effectiveSettings }: Settings,
@@ -224,6 +228,7 @@ function createLossContext(
       tryInspect(input, input.state.clients[name] ?? '') ?? [],
       record?.clients.filter(({ client }) => client === name) ?? [],
     ].flat();
+    // If no certificate of the client is known, only a revocation under its name shows that it has no access.
     if (knownCertificates.length === 0) return revocations.every(({ client }) => client !== name);
     return knownCertificates.some(({ serial }) => revocations.every((each) => each.serial !== serial));
   };

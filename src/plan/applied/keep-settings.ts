@@ -52,6 +52,8 @@ export function planKeepingSettings(input: PlanInput, operation: OperationPlan |
   // A restore cannot keep etcd's users, because the snapshot replaces them.
   const keepsUsers = isKept('certificates.clients') && !isRestore(input);
   let actions = plan.actions.filter((action) => {
+    // Actions that would apply a kept setting are dropped: the change of etcd's users, and the certificate of such a
+    // client.
     if (action.kind === 'users') return !keepsUsers;
     if (action.kind !== 'issue-client') return true;
     const clientField = `certificates.clients.${action.leaf.commonName}`;
@@ -59,10 +61,12 @@ export function planKeepingSettings(input: PlanInput, operation: OperationPlan |
   });
   let findings = plan.findings.filter(({ id }) => !(keepsUsers && USER_WARNINGS.includes(id)));
 
-  // With authentication on, a new member needs a user of its own.
+  // With authentication on (`observed.users` is set), a new member needs an etcd user, so the users cannot stay
+  // unchanged.
   const needsNewUser = keepsUsers && input.allowed.joining !== undefined && input.observed?.users !== undefined;
   const canKeepAll = !needsNewUser && scope.keptSettings.every(canKeep);
-  // A renewal writes only certificates, and an unfinished plan has only preliminary steps.
+  // A renewal writes only certificates. An `unfinished` plan has only preliminary steps; the rest is planned after
+  // them.
   const mayWriteSettings = !isRenewal(input) && actions.length > 0 && !plan.unfinished;
   if (mayWriteSettings && !canKeepAll) {
     // A member's files cannot be written without those settings, but a repair can start the member with the files that it has.
@@ -120,12 +124,13 @@ function withConfirmedValues(cluster: ClusterView, { effectiveSettings, keptSett
 function selectJobs(input: PlanInput, isKept: IsKept): JobPlan[] | undefined {
   const { joining } = input.allowed;
   return input.jobs?.flatMap((job) => {
-    // Backups and alerts are never what the doctor repairs.
+    // A repair leaves backups and alerts alone. They are the jobs that do not change the member's files.
     if (isRepair(input) && !job.changesMember && !isFirstSetup(input)) return [];
     if (!job.fields.some(isKept)) return job;
     const canHaveNewHosts = joining !== undefined || isRestore(input);
     if (!canHaveNewHosts) return [];
-    // A new host has no job to lose, and should not go without backups. A host gets its record only when its first run ends.
+    // A new host gets the job anyway: it has nothing to keep, and should not go without backups. In a restore, a host
+    // is new if it has neither the job's settings nor a record, which is written at the end of a host's first run.
     const isNewHost = ({ name, facts: { files } }: HostView) => {
       if (joining?.includes(name)) return true;
       return isRestore(input) && !files[RECORD_FILE] && !files[job.timer.settings];
@@ -169,5 +174,6 @@ export function isFirstSetup(input: PlanInput): boolean {
   const { state, facts } = input;
   const continuesRestore = isRestore(input) && state.restore !== undefined;
   if (continuesRestore) return facts.every(({ files }) => files[RECORD_FILE] === undefined);
+  // A run has chosen the cluster token, but the cluster has never passed a verification.
   return state.bootstrappedAt === undefined && state.resolved?.token !== undefined;
 }

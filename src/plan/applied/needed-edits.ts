@@ -36,7 +36,7 @@ export const MEMBER_TOO_OLD = 'member-too-old';
  */
 const correctsFlag: Owns = (edit) => ownFields('etcd.extraArgs')(edit) && edit.from !== undefined;
 
-/** The ids of blocking findings, with the fields whose edit can resolve them. Each id is the constant that its check reports. */
+/** `stops` are the ids of blocking findings. `fields` tests whether an edit is of a field that can resolve them. */
 const REMEDIES: readonly { stops: readonly string[]; fields: Owns }[] = [
   {
     stops: [

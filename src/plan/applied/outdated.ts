@@ -20,7 +20,10 @@ import { type FoundRecord, findRecord, type SeenRecord } from './record.ts';
 export interface Settings {
   /** The members' newest record of this cluster. */
   record: FoundRecord | undefined;
-  /** The settings in that record. Absent if a release that writes no record has changed the member list since. */
+  /**
+   * The settings in that record. Absent if the member list has changed since, which means that an older etcd-wizard has
+   * run without updating the record.
+   */
   recordedSettings: Profile | undefined;
   /** The settings that the cluster runs with now. */
   effectiveSettings: Profile;
@@ -51,8 +54,9 @@ function hasSameMembers({ input: { observed }, leaving }: ClusterView, profile: 
 }
 
 /**
- * The unseen changes: effective settings that the saved profile would change back. The hosts say what differs, and the record only says
- * which computer changed it. A field that was edited on this computer is left out, because the user wants that value.
+ * The unseen changes: effective settings that the saved profile (the one stored on this computer) would change back.
+ * The hosts show what differs; the records only show which computer changed it. A field that was edited on this
+ * computer is left out, because the user wants that value.
  */
 export function listUnseenChanges(
   cluster: ClusterView,
@@ -90,18 +94,18 @@ function revertsEntry({ from, to }: Difference, edit: Difference): boolean {
 }
 
 /**
- * A computer that has seen no record may have applied its profile with a release that writes none. It has, if a replay
- * of that profile finds nothing to do.
+ * A computer that has seen no record may have applied its profile with an older etcd-wizard, which writes none. If the
+ * plan for that profile is empty, the profile is in effect, and the differences that such a plan covers are dropped.
  */
 function withoutAlreadyApplied({ input }: ClusterView, differences: Difference[], savedProfile: Profile): Difference[] {
   if (differences.length === 0) return [];
   const { actions, findings } = planCluster({ ...input, profile: savedProfile, allowed: {}, jobs: [] });
   if (actions.length > 0 || findings.some(({ severity }) => severity === 'stop')) return differences;
   // That plan says nothing about jobs, programs on other hosts, and clients that the profile lacks.
-  return differences.filter(
-    ({ path: [section = '', list], to }) =>
-      ['snapshots', 'notify', 'consumers'].includes(section) || (list === 'clients' && to === undefined),
-  );
+  return differences.filter(({ path: [section = '', field], to }) => {
+    const removesClient = field === 'clients' && to === undefined;
+    return ['snapshots', 'notify', 'consumers'].includes(section) || removesClient;
+  });
 }
 
 export const describeOrigin = ({ date, hosts }: FoundRecord): string =>
@@ -135,15 +139,17 @@ export const stopForProfile = (
 export function checkAuthorities(cluster: ClusterView, record: FoundRecord): PreflightFinding | undefined {
   const { input, hosts, cas, formerCas } = cluster;
   const { rotation, beginsPhase, ca } = input.state;
-  // A record that only a minority has is not trusted. Without any CA here, other checks explain the import. A stolen
-  // or lost CA is replaced at once, whatever the members trust.
-  if (!record.isAgreed || ca.client === undefined || (beginsPhase && rotation?.atOnce)) return undefined;
+  // A record that only a minority has is not trusted. If this computer has no CA at all, another check reports that.
+  if (!record.isAgreed || ca.client === undefined) return undefined;
+  // This run replaces a stolen or expired CA in one step, whatever the members trust.
+  if (beginsPhase && rotation?.atOnce) return undefined;
   const identify = (pem = '') => inspectChain(input, pem).map(identifyAuthority);
   const knownCas = [...getTrustedCas(cluster, 'client'), ...(cas.client ?? []), ...formerCas].map(identifyAuthority);
   const casOnHosts = hosts.flatMap(({ facts, layout }) => identify(facts.files[layout.trust.client]?.content));
   const hasNewCa = record.authorities.some((id) => !knownCas.includes(id) && casOnHosts.includes(id));
   const [nextCa = ''] = identify(rotation?.cas.client?.to.certificatePem);
-  // The record is about the same new CA, but further along. A record without a phase means that the rotation has ended.
+  // The record has the new CA of this computer's rotation, but a later phase. A record without a phase means that the
+  // rotation has ended. If the old and the new CA have the same key, the record cannot show which one it means.
   const isInLaterPhase =
     rotation !== undefined &&
     record.authorities.includes(nextCa) &&

@@ -1,8 +1,8 @@
 /**
- * Finds the pending edits: those that the user has made to the profile and that no run has applied yet. Also says which
- * kinds of edits never wait for a replay, and builds a profile without the others. The old values come from this
- * computer's own record of the last applied settings, so a host cannot choose them. A replay is the run that applies
- * the whole profile.
+ * Finds the pending edits: those that the user has made to the profile and that no run has applied yet. Most of them
+ * can wait for a replay, the run that applies the whole profile; this file says which cannot, and puts old values back
+ * for the rest. The old values come from this computer's record of the last applied settings, so a host cannot choose
+ * them.
  */
 import { groupBy } from '../../base/group.ts';
 import { unique } from '../../base/unique.ts';
@@ -20,6 +20,7 @@ export function listArchiveVersions({ etcd }: Profile): string[] {
   return unique(versions).sort();
 }
 
+// `ownFields` builds a test for whether a difference lies in one of the given fields.
 const isArchives = ownFields('etcd.archives');
 const isCaAccess = ownFields(
   ...['address', 'namespace', 'mount', 'roles', 'plainHttp'].map((key) => `ca.vault.${key}`),
@@ -33,8 +34,8 @@ const isCaAccess = ownFields(
  */
 function listInstallTargets(profile: Profile): string[] {
   const connected = listConnected(profile).map(({ kind }) => kind);
-  const others = listConsumerKinds(profile).filter((kind) => !connected.includes(kind));
-  return others.filter((kind) => listConsumerHosts(profile, kind).length > 0);
+  const unmanagedKinds = listConsumerKinds(profile).filter((kind) => !connected.includes(kind));
+  return unmanagedKinds.filter((kind) => listConsumerHosts(profile, kind).length > 0);
 }
 
 /**
@@ -54,14 +55,15 @@ export function listPendingEdits(oldSettings: Profile, wantedProfile: Profile): 
   // The comparison ignores local paths, but the path of an archive may name another release.
   // So the archives are always added here, and `changesOnlyAccess` drops them again if their versions are the same.
   differences.push({ path: ['etcd', 'archives'], from: oldSettings.etcd.archives, to: wantedProfile.etcd.archives });
+  // The cluster token is set by runs, so it is no edit of the user's.
   return differences.filter(
     (each) => !changesOnlyAccess(each, oldSettings, wantedProfile) && each.path.join('.') !== 'etcd.token',
   );
 }
 
 /**
- * Leaves out the fields that a run has changed from a profile given by its path. The saved profile lacks those changes,
- * which looks like an edit but is none.
+ * Leaves out false edits. A run with a profile given by its path changes the cluster (`profile`), but not the profile
+ * saved on this computer (`saved`). The fields in which those two differ were not edited by the user.
  */
 export const withoutBypassed = (edits: readonly Difference[], { profile, saved }: SeenRecord): Difference[] =>
   withoutOverlapping(edits, saved ? listDifferences(profile, saved) : []);
@@ -91,6 +93,7 @@ export function canWait(edit: Difference): boolean {
 /** @returns undefined if the resulting profile is invalid */
 function tryTakeFields(target: Profile, source: Profile, fields: readonly Difference[]): Profile | undefined {
   const paths = fields.map(({ path }) => path);
+  // The fields that select the etcd release only make sense together.
   if (fields.some(ownFields(...RELEASE_FIELDS))) paths.push(...RELEASE_FIELDS);
   const file = copyFields(target, source, paths);
   // Hosts and flags keep their order, because another order would rewrite every member's configuration.

@@ -15,8 +15,8 @@ import { ROTATION_PHASES } from '../controller-state.ts';
 
 export const RECORD_FILE = '/var/lib/etcd-wizard/applied.json';
 /**
- * Each new record has a higher serial number. This one marks the settings of a first setup that no member has recorded
- * yet. The schemas below reject it, so no release mistakes those settings for a record.
+ * The serial number of a first setup's settings, which no member has recorded yet. Real records count up from 1. The
+ * schemas below reject 0, so no version of etcd-wizard mistakes those settings for a record.
  */
 export const BEFORE_FIRST = 0;
 export const MAX_SERIAL = 1_000_000_000;
@@ -79,8 +79,8 @@ export interface FoundRecord extends AppliedRecord {
 }
 
 /**
- * Finds the newest record; members that were down have an older one. Releases up to 1.1 leave the file behind when they
- * uninstall or restore, so a record counts only on a host whose configuration has the same token.
+ * Finds the newest record; members that were down have an older one. etcd-wizard up to 1.1 leaves the file behind after
+ * an uninstall or a restore, so a record counts only on a host whose configuration has the record's cluster token.
  */
 export function findRecord(factsOfHosts: readonly Pick<HostFacts, 'host' | 'files'>[]): FoundRecord | undefined {
   // `holders` are the hosts whose files have the same text.
@@ -113,7 +113,7 @@ export function formatRecord({
   clients,
   disks,
 }: AppliedRecord): string {
-  const omitRoute = (key: string, value: Record<string, unknown>) =>
+  const omitLocalSshFields = (key: string, value: Record<string, unknown>) =>
     key === 'ssh' ? { user: value.user, port: value.port } : value;
-  return `${JSON.stringify({ format, serial, date, version, profile, authorities, rotation, clients, disks }, omitRoute)}\n`;
+  return `${JSON.stringify({ format, serial, date, version, profile, authorities, rotation, clients, disks }, omitLocalSshFields)}\n`;
 }

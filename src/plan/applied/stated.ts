@@ -39,7 +39,8 @@ const STATEMENTS: readonly Statement[] = [
 export function isStatedBySteps(change: SettingChange, plan: Plan): boolean {
   return STATEMENTS.some(({ fields, isAdded, actions, findings = [] }) => {
     if (!fields.some((field) => matchesField(field, change))) return false;
-    if (isAdded && change.from !== null) return false;
+    const isNewField = change.from === null;
+    if (isAdded && !isNewField) return false;
     return (
       plan.actions.some(({ kind }) => actions.includes(kind)) || plan.findings.some(({ id }) => findings.includes(id))
     );

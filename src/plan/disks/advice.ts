@@ -15,15 +15,18 @@ import { isDataDisk, listGuardedDisks, type MissingDisk } from './missing.ts';
 
 export const DISK_MISSING = 'disk-missing';
 
-/** Hosts that lack a disk in the same way. */
+/** A missing disk, and the hosts that have this same problem. */
 export interface DiskProblem {
   views: HostView[];
   /** Mount points at which nothing is mounted. */
   points: string[];
-  /** The profile's folders below them. Empty if the profile already has other folders. */
+  /**
+   * The profile's fields whose folders lie below those mount points. Empty if the profile already has other folders.
+   */
   fields: MissingDisk['field'][];
   /**
-   * What lies in those folders.
+   * What lies in those folders while the disk is missing.
+   * - `no-data`: nothing that a member could start with.
    * - `data-elsewhere`: nothing yet, because the profile is about to move the data there.
    * - `old-copy`: data that the service does not start with, because it waits for the disk.
    * - `stopped-data` and `running-data`: the data that the service starts the member with.
@@ -52,16 +55,16 @@ export function describeMissingDisk(
       t`Then run:`,
       cluster.command,
       ...adviseWithoutDisk(cluster, problem, membersWithoutData),
-      ...adviseDroppingGuard(cluster, problem),
+      ...adviseNotWaitingForDisk(cluster, problem),
     ],
   });
 }
 
 export function adviseMount({ views, points }: DiskProblem): string[] {
   const mounts = points.map((point) => quoteAll(['mount', point]));
-  const isListed = views.every(({ facts }) => points.every((point) => facts.mountPoints?.inFstab.includes(point)));
+  const isInFstab = views.every(({ facts }) => points.every((point) => facts.mountPoints?.inFstab.includes(point)));
   return [
-    isListed ? t`Plug the disk in and mount it:` : t`Plug the disk in, add it to /etc/fstab and mount it:`,
+    isInFstab ? t`Plug the disk in and mount it:` : t`Plug the disk in, add it to /etc/fstab and mount it:`,
     ...views.map(({ host, facts }) => formatOnHost(host, toRootCommands(facts, mounts), facts)),
   ];
 }
@@ -76,7 +79,10 @@ function adviseWithoutDisk(cluster: ClusterView, problem: DiskProblem, membersWi
   return [t`If the disk is lost, set ${describeNewFolder(cluster, problem)}:`, edit, ...recovery];
 }
 
-/** A replay never gives a member that had data an empty folder, so the advice names the operation that does. */
+/**
+ * The commands that give these members data again. A replay (a run that applies the profile) never starts an existing
+ * member with an empty folder, so that takes a restore, a rescue or a replacement.
+ */
 function listRecoveryCommands(cluster: ClusterView, views: readonly HostView[], membersWithoutData: number): string[] {
   const { input, profileArg, state, command } = cluster;
   // A `newcomer` gets new data from this run anyway, so the same command is enough.
@@ -91,7 +97,7 @@ function listRecoveryCommands(cluster: ClusterView, views: readonly HostView[], 
  * The files below the mount point may be a copy that the user made in order to stop using the disk. The unit file then
  * still waits for that disk.
  */
-function adviseDroppingGuard({ profileArg }: ClusterView, { views, contents }: DiskProblem): string[] {
+function adviseNotWaitingForDisk({ profileArg }: ClusterView, { views, contents }: DiskProblem): string[] {
   const unitFile = views[0]?.layout.unitFile;
   if (contents !== 'old-copy' || unitFile === undefined) return [];
   return [
@@ -102,16 +108,17 @@ function adviseDroppingGuard({ profileArg }: ClusterView, { views, contents }: D
 
 /** "etcd.dataDir to a folder outside /mnt/ssd, such as /var/lib/etcd/homelab" */
 function describeNewFolder({ input: { profile } }: ClusterView, { views, points, fields }: DiskProblem): string {
-  const hasOwnSetting = views.some(({ host }) => fields.some((field) => host[field] !== undefined));
+  const hasPerHostSetting = views.some(({ host }) => fields.some((field) => host[field] !== undefined));
   const settings =
-    views.length === profile.hosts.length && !hasOwnSetting
+    views.length === profile.hosts.length && !hasPerHostSetting
       ? formatList(fields.map((field) => `etcd.${field}`))
       : formatList(fields) + t` (under hosts, for ${formatList(views)})`;
   const advice = t`${settings} to a folder outside ${formatList(points)}`;
   const isOnlyDataDir = fields.join() === 'dataDir';
   if (!isOnlyDataDir) return advice;
   const defaultFolder = `/var/lib/etcd/${profile.name}`;
-  // The default folder is no use as an example if it lies on the disk. If the profile has it, it is a link to the disk.
+  // The default folder is no use as an example if it lies on the missing disk. That is also the case if the profile
+  // already has it: it must then be a symlink to that disk.
   const isOnDisk =
     views.some(({ layout }) => layout.dataDir === defaultFolder) || points.some((each) => isBelow(defaultFolder, each));
   return t`${advice}, such as ${isOnDisk ? `/srv/etcd/${profile.name}` : defaultFolder}`;
@@ -120,7 +127,8 @@ function describeNewFolder({ input: { profile } }: ClusterView, { views, points,
 /** For a member whose data was written below the mount point while the disk was not mounted. */
 export function describeMisplacedData(cluster: ClusterView, problem: DiskProblem): PreflightFinding {
   const { views, points, contents } = problem;
-  // An operation that gives these hosts new data takes the new folder itself. Otherwise the plan shows how to move the data.
+  // An operation that gives these hosts new data can simply be repeated with the new folder. Otherwise `plan` shows how
+  // to move the data.
   const getsNewData = views.some(({ newcomer }) => newcomer);
   const text = {
     what: t`The data of ${formatList(views)} is under ${formatList(points)}, whose disk is not mounted.`,
@@ -149,8 +157,11 @@ export const describeLeftDisk = (problem: DiskProblem): PreflightFinding =>
  */
 export function adviseUnmount({ profileArg }: ClusterView, hostsWithoutData: readonly HostView[]): string[] {
   const commands = hostsWithoutData.flatMap((view) => {
-    const { isOurs, disks, host, facts } = view;
-    const unguarded = disks.filter((disk) => isOurs && isDataDisk(disk) && !listGuardedDisks(view).includes(disk));
+    const { isOurs: belongsToCluster, disks, host, facts } = view;
+    // A "guarded" disk is one that the member's service waits for.
+    const unguarded = disks.filter(
+      (disk) => belongsToCluster && isDataDisk(disk) && !listGuardedDisks(view).includes(disk),
+    );
     const unmounts = unguarded.map((disk) => quoteAll(['umount', disk]));
     return unmounts.length > 0 ? formatOnHost(host, toRootCommands(facts, unmounts), facts) : [];
   });

@@ -34,10 +34,12 @@ function findProblem(cluster: ClusterView, view: HostView): DiskProblem | undefi
 function classifyContents(view: HostView, missing: readonly MissingDisk[]): DiskProblem['contents'] {
   // `isOurs`: the host has this cluster's configuration or certificates.
   const { isOurs, process, facts, layout } = view;
-  if (isOurs && listFormerFolders(view).length > 0) return 'data-elsewhere';
+  const isDataDirChanging = isOurs && listFormerFolders(view).length > 0;
+  if (isDataDirChanging) return 'data-elsewhere';
   // The data counts even if the operation would replace it: the user may yet decline, and a rescue needs it.
   if (!hasWal(view) || missing.some(({ hasFiles }) => !hasFiles)) return 'no-data';
-  // The member's service waits for a guarded disk, so it never starts with the files below the bare mount point.
+  // A disk is "guarded" if the member's service waits for it. The service then never starts with the files that are
+  // visible without the disk.
   const guarded = listGuardedDisks(view);
   if (missing.some(({ point }) => guarded.includes(point))) return 'old-copy';
   if (process === undefined) return 'stopped-data';
@@ -50,7 +52,7 @@ const hasWal = ({ facts, layout }: HostView): boolean =>
 
 /** The profile has a new folder, but the data to move there is on a missing disk. A new member needs none of it. */
 function findMissingFormerDisk(view: HostView): DiskProblem | undefined {
-  // Data on a mounted disk may be the same disk at a new mount point.
+  // If the new folder already has data on a mounted disk, the user has probably mounted the same disk at a new place.
   if (!view.isOurs || (hasWal(view) && view.disks.some(isDataDisk))) return undefined;
   const guarded = listGuardedDisks(view);
   const points = listMissingFormerDisks(view).filter((point) => guarded.includes(point));
@@ -91,18 +93,19 @@ export function guardDataDisks(cluster: ClusterView, plan: Plan): Plan {
   if (plan.removal)
     return { ...plan, findings: [...listDiskProblems(cluster).map(describeLeftDisk), ...plan.findings] };
   const changesHosts = plan.actions.some(({ host }) => host !== 'controller');
-  const isStopped = plan.findings.some(isStop);
+  const isAlreadyBlocked = plan.findings.some(isStop);
   const diskFindings = checkDataDisks(cluster);
   const stops = diskFindings.filter(isStop);
   // A missing disk does not block a plan that changes no host and is otherwise fine.
-  if (stops.length === 0 || !(changesHosts || isStopped)) {
+  const isHarmlessPlan = !changesHosts && !isAlreadyBlocked;
+  if (stops.length === 0 || isHarmlessPlan) {
     const warnings = diskFindings.map((finding) => ({ ...finding, severity: 'warn' as const }));
     return { ...plan, findings: [...plan.findings, ...warnings] };
   }
   // The other findings about these hosts describe the empty mount point, and would advise to replace the data.
   const blockedHosts = stops.flatMap((finding) => finding.hosts);
   const otherFindings = plan.findings.filter((finding) => !finding.hosts.some((name) => blockedHosts.includes(name)));
-  // A blocked plan has no later steps, and waits for no certificates.
+  // A blocked plan has no later steps (`unfinished`), and expects no certificates from an external CA (`waiting`).
   const { unfinished: _unfinished, waiting: _waiting, ...rest } = plan;
   return { ...rest, findings: [...diskFindings, ...otherFindings], actions: [] };
 }

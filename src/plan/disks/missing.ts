@@ -8,7 +8,7 @@ import type { Resolved } from '../controller-state.ts';
 import type { PlanInput } from '../input.ts';
 import type { ClusterView, HostView } from '../view.ts';
 
-/** The disks without which the member's present unit, service script or manifest does not start it. */
+/** The "guarded" disks: those without which the member's present unit, service script or manifest does not start it. */
 export function listGuardedDisks({ facts: { files }, layout }: HostView): string[] {
   // A stopped static pod has its manifest in `waitingFile`, outside the kubelet's folder.
   const file = files[layout.unitFile ?? layout.confFile] ?? files[layout.waitingFile ?? ''];
@@ -60,25 +60,26 @@ export function listFormerFolders({ current, layout }: HostView): string[] {
 export function listMissingFormerDisks(view: HostView): string[] {
   const folders = listFormerFolders(view);
   if (folders.length === 0) return [];
-  // Where a former folder's links lead is unknown, but the unit names the real mount point.
+  // A former folder may be a symlink whose target is unknown. So the guarded disks, which are real mount points, are
+  // checked as well.
   const guarded = listGuardedDisks(view);
   return unique(listMissingDisks(view.facts, [...folders, ...guarded], guarded));
 }
 
-/** The data disks to record for the next run. A host that was not seen with its disks keeps its entry. */
+/** The data disks to record for the next run. A host that is unreachable or lacks a disk keeps its earlier entry. */
 export function resolveDisks(cluster: ClusterView): Pick<Resolved, 'disks'> {
   const { input, hosts } = cluster;
   const entries = input.profile.hosts.flatMap(({ name, address }) => {
     const view = hosts.find((each) => each.name === name);
-    const isSeen = view !== undefined && findMissingDisks(cluster, view).length === 0;
-    const disks = isSeen ? view.disks.filter(isDataDisk) : listRecordedDisks(input, address);
+    const hasAllDisks = view !== undefined && findMissingDisks(cluster, view).length === 0;
+    const disks = hasAllDisks ? view.disks.filter(isDataDisk) : listRecordedDisks(input, address);
     return disks.length > 0 ? [[address, disks] as const] : [];
   });
   return entries.length > 0 ? { disks: Object.fromEntries(entries) } : {};
 }
 
 /**
- * Whether a mount point is a disk for etcd's data. A partition that also holds the wizard's record, such as / or /var,
- * belongs to the system, and a reinstalled host need not have it.
+ * Whether a mount point is a disk for etcd's data. A partition that also holds etcd-wizard's own file under /var/lib,
+ * such as / or /var, belongs to the system, and a reinstalled host need not have it.
  */
 export const isDataDisk = (point: string): boolean => !isBelow(RECORD_FILE, point);

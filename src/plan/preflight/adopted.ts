@@ -35,13 +35,14 @@ export const checkAdopted: Check = (cluster) => {
         `etcd-wizard doctor ${profileArg}`,
       ],
     });
-  // These operations leave adopted members as they are, and report that themselves.
+  // A renewal, or an operation that does only its own work, leaves adopted members as they are and reports that itself.
   if (postponesOtherWork(input) || isRenewal(input)) return [];
+  // In the first phase of a CA rotation, the members keep their setup and only get the new CA.
   if (adoptedHosts.some((view) => isTrustUpdateOnly(cluster, view))) {
-    const renamed = adoptedHosts.filter(({ layout, former }) => former?.service !== layout.serviceName);
-    return renamed.length > 0
-      ? stop('adopted-service', renamed, {
-          what: t`${formatList(renamed, t`runs`, t`run`)} etcd under a service name other than ${renamed[0]?.layout.serviceName}.`,
+    const hostsWithOtherService = adoptedHosts.filter(({ layout, former }) => former?.service !== layout.serviceName);
+    return hostsWithOtherService.length > 0
+      ? stop('adopted-service', hostsWithOtherService, {
+          what: t`${formatList(hostsWithOtherService, t`runs`, t`run`)} etcd under a service name other than ${hostsWithOtherService[0]?.layout.serviceName}.`,
           why: t`During CA rotation, members are restarted one at a time using that name.`,
           remedy: [t`Rename the unit on each host and restart it.`],
         })
@@ -101,7 +102,9 @@ export function stopForAdopted(cluster: ClusterView, why: string, before = [t`Do
 /** Checks the transition period in which clients move from http to https. */
 export const checkPlainClients: Check = (cluster) => {
   const { input, hosts, profileArg } = cluster;
-  if (!input.profile.etcd.plainHttp || (postponesOtherWork(input) && hosts.some(isAdopted))) return [];
+  if (!input.profile.etcd.plainHttp) return [];
+  const leavesAdoptedMembersAlone = postponesOtherWork(input) && hosts.some(isAdopted);
+  if (leavesAdoptedMembersAlone) return [];
   const hostsWithOldEtcd = hosts.filter(({ version }) => version !== undefined && !canServeBoth(version));
   const remove = t`remove plainHttp: true from the profile (under etcd)`;
   if (hostsWithOldEtcd.length > 0)

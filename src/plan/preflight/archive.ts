@@ -20,7 +20,7 @@ import { adviseOnFreeSpace } from './machine.ts';
 export const ARCHIVE_ARCHITECTURE = 'archive-architecture';
 
 /** Bytes for links, checksums and file system overhead. */
-const MARGIN = 8 * 2 ** 20;
+const SPARE_BYTES = 8 * 2 ** 20;
 
 export const checkArchives: Check = (cluster) => {
   const { input, hosts } = cluster;
@@ -45,6 +45,8 @@ function offerPackage({ state, hosts }: ClusterView, finding: PreflightFinding):
 }
 
 function checkArchitecture({ input: { profile }, hosts }: ClusterView): Findings {
+  // `entry` is the profile's archive for the host's architecture. `archive` itself is absent if etcd comes from
+  // elsewhere.
   const hostsWithoutArchive = hosts.filter(({ archive }) => archive !== undefined && archive.entry === undefined);
   const profileArchitectures = [...new Set(profile.etcd.archives.map(({ arch }) => arch))];
   return [...groupBy(hostsWithoutArchive, ({ goArch }) => goArch)].map(([goArch, views]) => {
@@ -76,6 +78,7 @@ function checkVersion({ input: { profile }, hosts }: ClusterView): Findings {
     const views = hosts.filter(({ archive }) => archive?.entry === entry);
     const source = getArchiveSource(entry);
     const fileNameParts = parseReleaseName(source);
+    // `fact` is what this computer found in the archive, once it has examined it.
     const version = views[0]?.archive?.fact?.version ?? fileNameParts?.version;
     if (views.length === 0) return [];
     if (fileNameParts !== undefined && fileNameParts.arch !== entry.arch)
@@ -119,7 +122,7 @@ function checkSpace({ name, facts, archive }: HostView): Findings {
     });
   const folder = mounts.find(({ path }) => path === PROGRAM_FOLDER);
   if (!archive?.needsTransfer || archive.fact === undefined || folder === undefined) return [];
-  const needed = archive.fact.bytes + archive.fact.unpackedBytes + MARGIN;
+  const needed = archive.fact.bytes + archive.fact.unpackedBytes + SPARE_BYTES;
   if (folder.availableBytes >= needed) return [];
   return stop('programs-no-space', [name], {
     what: t`${name} has ${formatBytes(folder.availableBytes)} free for ${PROGRAM_FOLDER} but needs ${formatBytes(needed)}.`,
