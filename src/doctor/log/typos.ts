@@ -74,8 +74,8 @@ const findIntended = (word: string): string | undefined => {
 };
 
 /**
- * Whether one letter is extra, missing, wrong or swapped. Inflections are not typos: "certificates", "signer",
- * "exceed".
+ * Whether one letter is extra or missing, or two neighbors are swapped. A replaced letter does not count ("signer"),
+ * nor does another ending ("certificates", "exceed").
  */
 function isOneTypo(typed: string, intended: string): boolean {
   const difference = typed.length - intended.length;

@@ -1,4 +1,10 @@
-/** Gives the findings in `--json` the ids that scripts know from earlier releases. */
+/**
+ * Gives the findings in `--json` the ids that scripts know from earlier releases. Over time, broad causes were split into
+ * narrow ones, and scripts may test for either id:
+ * - `GROUPED`: no release has printed the narrow id. The finding gets the broad one, and the narrow one as its `variant`.
+ * - `SPLIT`: releases have printed both. The finding gets the broad id, and a copy gets the narrow one.
+ * - `ALIASES`: further ids that a release used for the same fault. Each of them gets a copy.
+ */
 
 import type { Diagnosis, Finding } from '../types.ts';
 import { ALIASES, GROUPED, type IdsByEvidence, SPLIT } from './released-id-table.ts';
