@@ -42,7 +42,10 @@ it('opens a closed folder only once it protects no other key', async () => {
 
 it('finishes a repair that was killed, with passwords and without tools on this computer', async () => {
   const given: Case = { faults: [['expired CA', 'peer']], caKey: 'client', hasPassphrase: true };
-  expect(await fix(await buildBroken(lab, layout, given), given, 0.7)).toContain('"outcome":"repaired"');
+  // A step that has begun continues on its host. Only a kill before the last member's steps always leaves work to do.
+  const duringSecondMember = 0.4;
+  const transcript = await fix(await buildBroken(lab, layout, given), given, duringSecondMember);
+  expect(transcript).toContain('"outcome":"repaired"');
 });
 
 it('repairs three members in the app, from a pasted error with one login, one password and one plan, and undoes that', async () => {
