@@ -29,6 +29,7 @@ describe.each([
     ['another cluster ID', ALONE, ['cluster']],
     ['another member ID', { memberId: '4' }, ['member']],
     ['fewer members', { members: MEMBERS.slice(0, 1) }, ['members']],
+    ['no member list', { members: undefined }, []],
     ['its members in another order', { members: MEMBERS.toReversed() }, []],
     ['old data while it catches up', { revision: 3, members: MEMBERS.slice(1), hasQuorum: false }, []],
     ['another cluster ID and no quorum', { clusterId: '8', hasQuorum: false }, ['cluster']],
