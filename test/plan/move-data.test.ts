@@ -1,6 +1,10 @@
 import { expect, it } from 'vitest';
+import { stop } from '../../src/plan/finding.ts';
 import { planCluster } from '../../src/plan/plan.ts';
-import { factsOf, healthyWorld, type World } from './fixtures.ts';
+import { adviseDataMove, withoutBlockedMove } from '../../src/plan/preflight/move-data.ts';
+import { buildClusterView } from '../../src/plan/view.ts';
+import { carryOut, factsOf, healthyWorld, type World } from './fixtures.ts';
+import { MANIFEST, podWorld } from './worlds.ts';
 
 const SSD = '/mnt/ssd/etcd';
 const ONE = { hosts: [{ name: 'pi1', address: '10.0.11.1' }] };
@@ -43,9 +47,35 @@ it('copies into an empty folder, and edits the variable that names the old one',
   expect(advise(world)).toMatch(/cp -a .*sed -i \/DATA_DIR\//);
 });
 
-it('prints no command with an unusual path from the host', () => {
-  const world = healthyWorld(ONE);
-  const file = factsOf(world, 'pi1').files['/etc/etcd/etcd.conf'];
-  if (file) file.content = file.content?.replace('/var/lib/etcd/homelab', '/var/lib/a,b');
-  expect(advise(world)).not.toContain('cp -a');
+it.each([
+  ['commands for plain paths', '/var/lib/old', SSD, true],
+  ['no command with an unusual path from the host', '/var/lib/a,b', SSD, false],
+  ['no command with an unusual path from the profile', '/var/lib/old', '/mnt/a b', false],
+  ['no command if the data directory stays', SSD, SSD, false],
+])('prints %s', (_title, from, to, hasCommands) => {
+  const { input } = healthyWorld(ONE);
+  input.profile.etcd.dataDir = to;
+  const view = buildClusterView(input).hosts[0] ?? expect.fail();
+  expect(adviseDataMove({ ...view, current: { ETCD_DATA_DIR: from } }, 'homelab').length > 0).toBe(hasCommands);
+});
+
+it.each([
+  ['stops a pod', false],
+  ['does not stop a stopped pod again', true],
+])('%s, and edits the flag in its parked manifest', (_title, isStopped) => {
+  const world = podWorld(ONE);
+  const plan = planCluster(world.input);
+  carryOut(world, plan, plan.actions);
+  world.input.profile.etcd.dataDir = SSD;
+  const view = buildClusterView(world.input).hosts[0] ?? expect.fail();
+  if (isStopped) delete view.facts.files[MANIFEST];
+  const advice = adviseDataMove(view, 'homelab').join('\n');
+  expect(advice.includes(`mv ${MANIFEST}`)).toBe(!isStopped);
+  expect(advice).toContain(`sed -i /data-dir/s,/var/lib/etcd,${SSD}, ${view.layout.waitingFile}`);
+});
+
+it('keeps the remedy of the problem that holds the move back', () => {
+  const text = { what: 'A test.', why: '', remedy: ['first', 'last'] };
+  const [move, other] = withoutBlockedMove([stop('data-dir-changed', [], text), stop('disk-full', [], text)]);
+  expect([move?.remedy, other?.remedy]).toEqual([[expect.not.stringMatching(/^first$/), 'last'], text.remedy]);
 });

@@ -1,0 +1,171 @@
+/** What a plan makes of the folders below a missing data disk, and which recovery it offers. The hosts are fakes. */
+import { describe, expect, it } from 'vitest';
+import { renderDiskSettings } from '../../src/etcd/data-disk.ts';
+import { checkDataDisks, guardDataDisks, listDiskProblems } from '../../src/plan/disks/guard.ts';
+import { stop, warn } from '../../src/plan/finding.ts';
+import { planCluster } from '../../src/plan/plan.ts';
+import type { Action, Plan } from '../../src/plan/types.ts';
+import { buildClusterView } from '../../src/plan/view.ts';
+import { brief, factsOf, healthyWorld, stopMember, type World } from './fixtures.ts';
+
+const DISK = '/var/lib/etcd';
+const DATA = `${DISK}/homelab`;
+const FOLDERS = {
+  data: { exists: true, hasWal: true, empty: false },
+  files: { exists: true, hasWal: false, empty: false },
+  empty: { exists: true, hasWal: false, empty: true },
+};
+type Folder = keyof typeof FOLDERS;
+
+function setFolder(world: World, name: string, path: string, folder: Folder): void {
+  factsOf(world, name).dataDirs[path] = { path, ...FOLDERS[folder] };
+}
+
+function unmount(world: World, name: string, ...inFstab: string[]): void {
+  factsOf(world, name).mountPoints = { mounted: ['/'], inFstab };
+}
+
+function waitForDisk(world: World, disk: string): void {
+  const unit = factsOf(world, 'pi2').files['/etc/systemd/system/etcd.service'] ?? expect.fail();
+  unit.content += renderDiskSettings([disk]).service;
+}
+
+function loseDisks(...names: string[]): World {
+  const world = healthyWorld();
+  for (const name of names) {
+    unmount(world, name, DISK);
+    setFolder(world, name, DATA, 'empty');
+    stopMember(world, name);
+  }
+  return world;
+}
+
+const listProblems = ({ input }: World) =>
+  listDiskProblems(buildClusterView(input)).map(({ points, contents }) => `${points} ${contents}`);
+
+describe('a new data folder on a missing disk', () => {
+  it.each([
+    ['leaves the member its present data', {}, 'data-elsewhere'],
+    ['leaves no data in a restore', { newToken: 'new-token' }, 'no-data'],
+  ])('%s', (_title, allowed, contents) => {
+    const world = healthyWorld();
+    world.input.profile.etcd.dataDir = '/mnt/ssd/etcd';
+    world.input.allowed = allowed;
+    unmount(world, 'pi2', '/mnt/ssd');
+    expect(listProblems(world)).toEqual([`/mnt/ssd ${contents}`]);
+  });
+});
+
+describe('a member whose data and log are below two missing disks', () => {
+  it.each<[string, Folder, string | undefined, string]>([
+    ['runs on them if both folders have files', 'files', undefined, 'running-data'],
+    ['has no data if only the log is there', 'empty', undefined, 'no-data'],
+    ['has an old copy if its unit waits for one of the disks', 'files', '/mnt/wal', 'old-copy'],
+  ])('%s', (_title, dataFolder, guardedDisk, contents) => {
+    const world = healthyWorld({ etcd: { walDir: '/mnt/wal/etcd' } });
+    unmount(world, 'pi2', DISK, '/mnt/wal');
+    setFolder(world, 'pi2', '/mnt/wal/etcd', 'data');
+    setFolder(world, 'pi2', DATA, dataFolder);
+    if (guardedDisk) waitForDisk(world, guardedDisk);
+    expect(listProblems(world)).toEqual([`${DISK},/mnt/wal ${contents}`]);
+  });
+});
+
+describe('the missing disk of a folder that the profile has given up', () => {
+  const NEW_DATA = '/srv/etcd';
+  const NEEDED = [`${DISK} no-data`];
+
+  function moveAway(folder: Folder, point: string): World {
+    const world = healthyWorld();
+    world.input.profile.etcd.dataDir = NEW_DATA;
+    const facts = factsOf(world, 'pi2');
+    facts.mounts.push({ ...(facts.mounts[0] ?? expect.fail()), path: NEW_DATA, point });
+    facts.mountPoints = { mounted: ['/', point], inFstab: [DISK] };
+    setFolder(world, 'pi2', NEW_DATA, folder);
+    return world;
+  }
+
+  it.each<[string, Folder, string, string[]]>([
+    ['is needed if the new folder is empty', 'empty', '/srv', NEEDED],
+    ['is needed if the new folder has data on the system’s disk', 'data', '/', NEEDED],
+    ['is not needed if the new folder has data on a disk of its own', 'data', '/srv', []],
+  ])('%s', (_title, folder, point, problems) => {
+    const world = moveAway(folder, point);
+    waitForDisk(world, DISK);
+    expect(listProblems(world)).toEqual(problems);
+  });
+
+  it('is not needed if the unit never waited for it', () => {
+    expect(listProblems(moveAway('empty', '/srv'))).toEqual([]);
+  });
+
+  it('is not needed by a restore', () => {
+    const world = moveAway('empty', '/srv');
+    waitForDisk(world, DISK);
+    world.input.allowed = { newToken: 'new-token' };
+    expect(listProblems(world)).toEqual([]);
+  });
+});
+
+describe('the advice for a missing disk', () => {
+  const getRemedy = ({ input }: World, name: string) =>
+    checkDataDisks(buildClusterView(input)).find(({ hosts }) => hosts.includes(name))?.remedy ?? expect.fail();
+
+  it.each([
+    [['pi1'], 'member replace homelab pi1'],
+    [['pi1', 'pi2'], 'rescue homelab'],
+    [['pi1', 'pi2', 'pi3'], 'snapshot restore homelab FILE'],
+  ])('recovers the data of %j with %s', (names, command) => {
+    expect(getRemedy(loseDisks(...names), 'pi1').at(-1)).toBe(`etcd-wizard ${command}`);
+  });
+
+  it.each<[string, (world: World) => unknown]>([
+    ['runs below the mount point', () => undefined],
+    ['is stopped with data below the mount point', (world) => stopMember(world, 'pi2')],
+    ['has yet to move there', ({ input }) => Object.assign(input.profile.hosts[1] ?? {}, { dataDir: `${DISK}/other` })],
+  ])('needs no rescue if the second member without its disk %s', (_title, change) => {
+    const world = loseDisks('pi1');
+    unmount(world, 'pi2', DISK);
+    change(world);
+    expect(getRemedy(world, 'pi1').at(-1)).toBe('etcd-wizard member replace homelab pi1');
+  });
+
+  it.each<[string, Folder, boolean]>([
+    ['mounts it over an empty folder', 'empty', true],
+    ['does not mount it over the data of a stopped member', 'data', false],
+  ])('%s', (_title, folder, mounts) => {
+    const world = loseDisks('pi1');
+    setFolder(world, 'pi1', DATA, folder);
+    expect(getRemedy(world, 'pi1').join('\n').includes(`mount ${DISK}`)).toBe(mounts);
+  });
+});
+
+describe('a plan for a cluster with a missing disk', () => {
+  const TEXT = { what: 'A test.', why: '' };
+  const actOn = (host: string) => [{ id: `ensure-user:${host}`, kind: 'ensure-user', host } as Action];
+  const guard = (fields: Partial<Plan>) =>
+    guardDataDisks(buildClusterView(loseDisks('pi2').input), { ...planCluster(healthyWorld().input), ...fields });
+
+  it.each<[string, Partial<Plan>, string, number]>([
+    ['stops if it changes any host', { actions: actOn('pi1') }, 'stop', 0],
+    ['warns if it changes only this computer', { actions: actOn('controller') }, 'warn', 1],
+    ['warns if it uninstalls the cluster', { actions: actOn('pi2'), removal: true }, 'warn', 1],
+  ])('%s', (_title, fields, severity, count) => {
+    const { findings, actions } = guard(fields);
+    expect([brief(findings), actions.length]).toEqual([`${severity} disk-missing pi2`, count]);
+  });
+
+  it('names the disk instead of the other findings about that host', () => {
+    const findings = [
+      stop('wal-lost', ['pi2'], TEXT),
+      stop('data-lost', ['pi1', 'pi2'], TEXT),
+      warn('clock-skew', ['pi3'], TEXT),
+    ];
+    expect(brief(guard({ findings }).findings)).toBe('stop disk-missing pi2; warn clock-skew pi3');
+  });
+
+  it('promises no further steps and no certificates once it is stopped', () => {
+    const plan = guard({ actions: actOn('pi2'), unfinished: true, waiting: { missing: ['pi2/server'], total: 1 } });
+    expect([plan.unfinished, plan.waiting]).toEqual([undefined, undefined]);
+  });
+});
