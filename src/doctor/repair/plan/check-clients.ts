@@ -75,7 +75,7 @@ function checkServer({ before, after }: Transition, all: readonly Transition[], 
   const [leaf] = chain ?? [];
   // The start of the future chain: the certificate itself, or its signer if it has yet to be issued.
   const [first, ...rest] = after.presents.client ?? [];
-  if (leaf === undefined || first === undefined || first === leaf || member.process === undefined) return [];
+  if (leaf === undefined || first === undefined || member.process === undefined) return [];
   const issuance = installations.find(({ ports }) => ports?.includes('client'))?.issuance;
   if (issuance === undefined && first.info.fingerprint === leaf.info.fingerprint) return [];
 
