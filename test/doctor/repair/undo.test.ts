@@ -145,6 +145,14 @@ describe('an undo without the backups of a host', () => {
     });
   });
 
+  it('leaves that host alone if only one of its steps has lost a file', async () => {
+    const record = ({ stages }: RepairRecord) => void stages[1]?.scripts.unshift(`${FOLDER}/undo-2.sh`);
+    expect(await undo({ states: { [LOGINS.pi2]: { incomplete: [SCRIPT] } }, record })).toEqual({
+      steps: ['restore pi3'],
+      losses: ['backups-missing', 'not-restarted'],
+    });
+  });
+
   it('still restarts the members if that host is a client’s', async () => {
     const record = (given: RepairRecord) => {
       given.program = { title: 'Patroni', ssh: 'pi@db1', scripts: [SCRIPT] };
