@@ -58,12 +58,19 @@ describe('a restore', () => {
     Object.assign(factsOf(world, 'pi2').dataDirs[world.input.profile.etcd.dataDir] ?? {}, { hasWal: false });
   const hasBegun = ({ input }: World) => Object.assign(input.state, { restore: { exchanges: true } });
 
+  const hasLostSettings = (world: World) => delete factsOf(world, 'pi2').files['/etc/etcd/etcd.conf'];
+
+  it('does not advise a start while a quorum serves', () => {
+    expect(compare(createRestore(), majority, RESTORED)).toBe('');
+  });
+
   it.each<[string, DataReading[], string, ((world: World) => unknown)?]>([
     ['a majority has its data', majority, 'warn start-instead pi1,pi2'],
     ['only one member has', [dataOf('pi1', 10)], ''],
     ['the second has another cluster’s', [dataOf('pi1', 10), dataOf('pi2', 1, ['other'])], ''],
     ['the second is no voter', [dataOf('pi1', 10), dataOf('pi4', 10)], ''],
     ['the second has no write-ahead log', majority, '', hasNoLog],
+    ['the second has lost its configuration', majority, '', hasLostSettings],
     ['it has begun to exchange the data', majority, '', hasBegun],
   ])('advises a start of stopped members only if that can work: %s', (_title, readings, expected, change) => {
     const world = createRestore(...IDS);
@@ -96,6 +103,12 @@ describe('outside a restore', () => {
     ['newer data from before a rescue', dataOf('pi2', 11, ['former']), 'warn newer-data pi2'],
   ])('a plan knows whether it loses %s', (_title, reading, expected) => {
     expect(compare(healthyWorld(), [reading], undefined, [{ revision: 10, memberIds: ['former'] }])).toBe(expected);
+  });
+
+  it('hosts that join again get no advice to start their former members', () => {
+    const world = createRestore(...IDS);
+    world.input.allowed = { joining: ['pi1', 'pi2'] };
+    expect(compare(world, [dataOf('pi1', 10), dataOf('pi2', 10)], undefined, [RESTORED])).toBe('');
   });
 
   it('unreadable data is a loss if no quorum serves', () => {
