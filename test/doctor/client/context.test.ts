@@ -77,6 +77,17 @@ describe('a pasted command', () => {
   );
 });
 
+describe('a prompt’s account and folder', () => {
+  it.each([
+    ['keep the login without root', 'pi', { user: 'pi', folder: '~' }, { user: 'pi', folder: '/home/pi' }],
+    ['keep a login whose home is unknown', 'ldap', { user: 'ldap', folder: '/srv' }, { user: 'ldap', folder: '/srv' }],
+    ['drop a folder in an unknown home', 'ldap', { user: 'ldap', folder: '~/tls' }, { user: 'ldap' }],
+    ['use the login’s home if no account is named', 'pi', { folder: '~/tls' }, { folder: '/home/pi/tls' }],
+  ])('%s', async (_, login, pasted, shell) => {
+    expect(await resolveShell({ ...createHost(false), login }, pasted)).toEqual(shell);
+  });
+});
+
 it.each([
   ['sudo python3 app.py', { user: 'pi', folder: '~', hasSudo: true }],
   ['./app.py', { user: 'pi', folder: '~' }],
