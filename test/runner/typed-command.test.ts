@@ -1,7 +1,8 @@
 /** The flags that a suggested command takes over from the typed one. */
 import { Command } from 'commander';
 import { expect, it } from 'vitest';
-import { createRetryCompleter } from '../../src/runner/typed-command.ts';
+import { WizardError } from '../../src/base/errors.ts';
+import { completeError, createRetryCompleter } from '../../src/runner/typed-command.ts';
 
 const REPLAY = 'etcd-wizard replay lab';
 const FLAG = '--sudo-password-file';
@@ -17,4 +18,19 @@ it.each([
   const command = program.command('replay <profile>').option(`${FLAG} <file>`).option('--take-over <host>');
   program.parse(`replay lab ${typed}`.split(' '), { from: 'user' });
   expect(createRetryCompleter(command)(suggested)).toBe(`${suggested}${added}`);
+});
+
+const complete = (line: string) => (line === REPLAY ? `${line} ${FLAG} sudo` : line);
+
+it('completes an error’s commands and its retry', () => {
+  const error = new WizardError('preflight', 'Failed.', { next: [REPLAY], shortcuts: { retry: REPLAY } });
+  expect(completeError(error, complete)).toMatchObject({
+    next: expect.arrayContaining([complete(REPLAY)]),
+    shortcuts: { retry: complete(REPLAY) },
+  });
+});
+
+it('passes an unexpected error on unchanged', () => {
+  const error = new TypeError('A bug.');
+  expect(completeError(error, complete)).toBe(error);
 });

@@ -1,5 +1,5 @@
 /** The copies that a pack takes of the certificate files which a profile names. */
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { addPublicFiles, withPublicCopies } from '../../../src/features/profile/public-files.ts';
@@ -16,7 +16,7 @@ const RECORDED = { 'ca.pem': Buffer.from('recorded') };
 const withCa = (existing: object) =>
   profileOf({ ca: { source: 'existing', existing: { certFile: '~/ca.pem', ...existing } } });
 
-function createHome(files: Record<string, string> = {}): string {
+function createHome(files: Record<string, string | Buffer> = {}): string {
   const { path } = new Home();
   for (const [name, text] of Object.entries(files)) writeFileSync(join(path, name), text);
   return path;
@@ -40,6 +40,26 @@ describe('an export', () => {
   ])('copies %s', async (_title, existing, content, copy, keyFile) => {
     const packed = await pack(existing, createHome({ 'ca.pem': content }));
     expect([packed.files[COPY]?.toString(), packed.keyFile, packed.unread]).toEqual([copy, keyFile, []]);
+  });
+
+  it('names a PKCS#12 file as the one with the CA’s key', async () => {
+    const samples = readFileSync(new URL('../../pki/pkcs12-files.txt', import.meta.url), 'utf8');
+    const [, base64 = ''] = /^AES-256.*\| (.*)/m.exec(samples) ?? [];
+    const packed = await pack({ certFile: '~/ca.p12' }, createHome({ 'ca.p12': Buffer.from(base64, 'base64') }));
+    expect([packed.files[COPY]?.length, packed.keyFile, packed.unread]).toEqual([0, '~/ca.p12', []]);
+  });
+
+  it.each([
+    ['copies Vault’s CA file', { 'vault.pem': withKey }, {}, pem, []],
+    ['reports Vault’s CA file if it is gone', {}, {}, undefined, ['~/vault.pem']],
+    ['needs no copy of Vault’s CA if the state has it', {}, { 'vault-ca.pem': Buffer.from(pem) }, undefined, []],
+  ])('%s', async (_title, present, files, copy, unread) => {
+    const roles = { server: 'etcd', peer: 'etcd', client: 'etcd' };
+    const vault = { address: 'https://vault.example', caFile: '~/vault.pem', roles };
+    const profile = profileOf({ ca: { source: 'vault', vault } });
+    const home = createHome(present);
+    const packed = await addPublicFiles({ profile, files }, { folder: home, home });
+    expect([packed.files['profile-files/vault-ca.pem']?.toString(), packed.unread]).toEqual([copy, unread]);
   });
 
   it('does not take a key in the chain file for the CA’s', async () => {
