@@ -97,6 +97,7 @@ export interface TimerSetup {
 export interface ExitReport {
   /** Summaries of runs and errors, in order. */
   messages: (string | { error: unknown })[];
+  /** Why the sandbox of `try` did not start. The command throws this error after printing the messages. */
   failed?: { error: unknown };
   /** A program that needs the terminal. The app opens again afterwards. */
   aside?: { run: 'shell' | 'edit'; name: string } | { run: 'sandbox'; pane: Pane };
@@ -110,9 +111,11 @@ export type StartAt =
   | { start: 'home'; name?: string; message?: string }
   /** error: why its shell did not open. */
   | { start: 'cluster'; name: string; error?: unknown }
+  /** Returns to the health pane of the running sandbox. */
   | { start: 'sandbox'; pane: Pane }
   /** draft: preset answers. */
   | { start: 'new'; draft?: WizardDraft }
+  /** Starts a new sandbox with this number of members. */
   | { start: 'try'; members: number; fault?: PracticeFault };
 
 /** isRevealed: name the fault at the start. */
@@ -201,6 +204,7 @@ export interface AppServices {
    * Connection test. Never rejects.
    * @param onLost keeps the connection open until the signal aborts, and is called if the host disconnects earlier;
    *   absent: disconnects after the test
+   * @param onWait called with what the test is waiting for, such as a password
    */
   probeHost(
     host: ProfileFile['hosts'][number],
@@ -251,6 +255,7 @@ export interface AppServices {
   listUpgrades(name: string): Promise<Upgrades>;
   /**
    * Changes nothing on its hosts.
+   * @param onReading called for each host once it is connected
    * @throws WizardError `unsupported` with the reasons why it cannot be adopted
    */
   readRunningCluster(
@@ -315,7 +320,7 @@ export interface AppServices {
     signal: AbortSignal,
     fault?: PracticeFault,
   ): Promise<HealthSource>;
-  /** Like {@link operate}, for the embedded cluster. */
+  /** Like {@link operate}, for the sandbox of {@link startEmbedded}. */
   fixEmbedded(operation: AppOperation, run: RunContext): Promise<RunResult>;
 }
 

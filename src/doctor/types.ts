@@ -8,8 +8,10 @@ import type { SinceHealthy } from './evidence.ts';
 export type Certainty = 'proved' | 'likely' | 'possible';
 
 /**
- * `replay` makes the hosts match the profile, `renew` runs `certs renew`, `new-ca` replaces the CA if a replay cannot help, and `names` writes the
- * members' addresses to /etc/hosts. `restart`, `defrag` and `replace` act on a hung member, a full database and a member without data.
+ * - `replay` makes the hosts match the profile, and `renew` runs `certs renew`.
+ * - `clock` corrects a clock, and `peer-tls` switches the members' peer connections to https.
+ * - `new-ca` replaces the CA if a replay cannot help, and `names` writes the members' addresses to /etc/hosts.
+ * - `restart`, `defrag` and `replace` act on a hung member, a full database and a member without data.
  */
 export type AutomaticFix =
   | 'replay'
@@ -148,7 +150,7 @@ export interface Diagnosis {
   sinceHealthy?: SinceHealthy;
   /** The first unfinished operation of a saved cluster. `isBlocking`: it may cause the findings, and has to come before any fix. */
   unfinished?: { what: string; command: string; isBlocking: boolean };
-  /** Another process works on the saved cluster now, so the user need not run `unfinished.command`. */
+  /** Set if another process works on the saved cluster now. The user then need not run `unfinished.command`. */
   running?: { name: string; what: string };
   /** Set if a saved cluster has too few hosts left for a quorum, and some cannot be reached. */
   rescue?: { hosts: string[]; command: string };
@@ -158,7 +160,7 @@ export interface Diagnosis {
   workingCommand?: { host: string; command: string };
   /** Set if a client was tested with its own settings. */
   client?: ClientSummary;
-  /** Set if that test did not end like the error that the user pasted. `absent`: it passed. */
+  /** Set if the client's test lacked the pasted error: it passed (`absent`), or failed otherwise (`different`). */
   pastedError?: 'absent' | 'different' | undefined;
   /** How `--fix` ended for that client. */
   repair?: { outcome: string; notes: string[]; undoId?: string | undefined };

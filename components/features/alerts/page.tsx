@@ -16,14 +16,18 @@ import { useForm } from '../../widgets/form.ts';
 import { type Channel, describeAlerts, describeBlank, FINISH_SETUP, findWrongField, listChannels } from './services.ts';
 
 export function NotifyPage(props: OperationPageProps): ReactNode {
-  const { name, services, last, onBack } = props;
+  const { name, services, last: lastOperation, onBack } = props;
   const { value: saved, error } = useLoaded(() =>
     Promise.all([services.loadProfile(name), services.isUnfinished(name, 'alerts')]),
   );
   if (error !== undefined) return <ErrorScreen error={error} onBack={onBack} />;
   if (saved === undefined) return <LoadingScreen name={name} what={t`reading the profile`} onBack={onBack} />;
   const [{ profile }, isUnfinished] = saved;
-  const typed = last?.kind === 'notify' && last.to !== undefined ? { ...last, to: last.to } : undefined;
+  // An operation that turns the alerts off has no destination (`to`), so it leaves nothing to fill in again.
+  const typed =
+    lastOperation?.kind === 'notify' && lastOperation.to !== undefined
+      ? { ...lastOperation, to: lastOperation.to }
+      : undefined;
   return <ChannelMenu {...props} savedDestination={profile.notify} isUnfinished={isUnfinished} typed={typed} />;
 }
 
@@ -63,10 +67,12 @@ function ChannelMenu({
         BLANK,
       ]}
       entries={[
+        // The destination is in the profile already, so a replay finishes the setup.
         ...(needsFinishing ? [{ ...FINISH_SETUP, run: () => onOperate({ kind: 'replay' }) }] : []),
         ...channels.map((channel) => ({
           title: channel.title,
           detail: channel.detail,
+          // A channel without fields, such as the webhook, needs no form.
           run: () => (channel.fields.length === 0 ? start(channel.build([])) : setChosenChannel(channel)),
         })),
         ...(savedDestination === undefined

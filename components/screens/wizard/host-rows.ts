@@ -30,7 +30,7 @@ import {
 } from '../../lines.ts';
 import type { ProbeState, Probes } from './probes.ts';
 
-const MAX_NAME_CELLS = 24;
+const MAX_DNS_NAME_CELLS = 24;
 
 /** @param probes the hosts' connection tests @param row index of the selected host */
 export function renderHosts(
@@ -41,12 +41,14 @@ export function renderHosts(
 ): Rows {
   const nameCells = Math.min(20, Math.max(6, ...hosts.map((each) => width(each.name))));
   const loginCells = Math.max(10, ...hosts.map((each) => width(formatLogin(each)))) + 2;
-  const dnsNameCells = Math.min(MAX_NAME_CELLS, Math.max(0, ...hosts.map((each) => width(each.dnsNames[0] ?? ''))));
+  const dnsNameCells = Math.min(MAX_DNS_NAME_CELLS, Math.max(0, ...hosts.map((each) => width(each.dnsNames[0] ?? ''))));
   const zoneCells = Math.min(12, Math.max(0, ...hosts.map((each) => width(each.zone ?? ''))));
-  const isOnlyFailure = hosts.filter((each) => probes.get(each)?.state === 'failed').length === 1;
+  const hasSingleFailure = hosts.filter((each) => probes.get(each)?.state === 'failed').length === 1;
   const renderHost = (each: HostAnswer, index: number, isExpanded: boolean) => {
     const isChosen = index === row;
     const probe = probes.get(each);
+    const showsRemedies = isExpanded || isChosen;
+    const showsWhy = showsRemedies || hasSingleFailure;
     const left = line(
       ' ',
       renderPointer(isChosen),
@@ -67,9 +69,10 @@ export function renderHosts(
         : line(left, fitting),
       renderIdentity(each, hosts, columns),
       isChosen && renderAddresses(each, columns),
-      renderProbeDetails(probe, isExpanded || isChosen, isExpanded || isChosen || isOnlyFailure, columns),
+      renderProbeDetails(probe, { showsRemedies, showsWhy }, columns),
     ];
   };
+  // Every host shows its remedies if that fits the window. Otherwise only the chosen one does.
   const expandedRows = flatten<Line>(hosts.map((each, index) => renderHost(each, index, true)));
   return fitsTallWindow(expandedRows.length, rows)
     ? expandedRows
@@ -91,7 +94,7 @@ export function renderNamesRow(answers: Answers, isChosen: boolean, columns: num
 export const renderFailures = (hosts: readonly HostAnswer[], probes: Probes, columns: number): Rows =>
   hosts.map((host, index) => [
     line('   ', host.name, '  ', formatLogin(host), '  ', renderProbe(probes.get(host))),
-    renderProbeDetails(probes.get(host), index === 0, true, columns),
+    renderProbeDetails(probes.get(host), { showsRemedies: index === 0, showsWhy: true }, columns),
   ]);
 
 /** One line: all hosts with their sources if that fits, otherwise as many names as fit. */
@@ -117,25 +120,24 @@ function renderProbe(probe: ProbeState | undefined): Span {
 
 /**
  * The warnings of a successful test, or the reason for a failed one, with remedies.
- * @param chosen shows the remedies; otherwise only a warning's single command is shown
+ * Without `showsRemedies`, a remedy appears only if it is a warning's single command.
  */
 function renderProbeDetails(
   probe: ProbeState | undefined,
-  chosen: boolean,
-  isWhyShown: boolean,
+  { showsRemedies, showsWhy }: { showsRemedies: boolean; showsWhy: boolean },
   columns: number,
 ): Rows {
   if (probe?.state === 'ok')
     return probe.warnings.map(({ text, remedy }) => [
       paragraph(text, columns - 7, { indent: 5, role: 'warn' }),
-      (chosen || remedy.length === 1) && remedy.map((command) => renderStep(command, columns, 7)),
+      (showsRemedies || remedy.length === 1) && remedy.map((command) => renderStep(command, columns, 7)),
     ]);
   if (probe?.state !== 'failed') return undefined;
   return [
     probe.why !== undefined &&
-      isWhyShown &&
-      paragraph(probe.why, columns - 2, { indent: 5, role: chosen ? undefined : 'dim' }),
-    chosen && probe.next.map((text) => renderStep(text, columns, 5)),
+      showsWhy &&
+      paragraph(probe.why, columns - 2, { indent: 5, role: showsRemedies ? undefined : 'dim' }),
+    showsRemedies && probe.next.map((text) => renderStep(text, columns, 5)),
   ];
 }
 
@@ -154,7 +156,7 @@ function renderAddresses({ address, dnsNames, addresses = [] }: HostAnswer, colu
   const further = addresses.filter((each) => each.address.toLowerCase() !== address.toLowerCase());
   const also = further.map((each) => `${each.address} (${each.interface})`).join(', ');
   return [
-    (dnsNames.length > 1 || width(dnsNames[0] ?? '') > MAX_NAME_CELLS) &&
+    (dnsNames.length > 1 || width(dnsNames[0] ?? '') > MAX_DNS_NAME_CELLS) &&
       paragraph(dnsNames.join(' '), columns - 2, { indent: 5, role: 'dim' }),
     also !== '' && paragraph(t`also has ${also}`, columns - 7, { indent: 5, role: 'dim' }),
   ];

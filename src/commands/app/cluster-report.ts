@@ -43,10 +43,11 @@ export async function checkCluster(io: CommandIo, check: ClusterCheck, options: 
   const inspection = await inspect(io, check, options);
   const diagnosis = isSaved ? fillProfileName(inspection.diagnosis, name) : dropProfileCommands(inspection.diagnosis);
   const namedInspection = { ...inspection, diagnosis };
+  const noNextCommands: string[] = [];
   const { unfinished, running } = diagnosis;
   // No fix is offered while another operation is running, or an interrupted one has to be finished first.
   if (unfinished && (running || unfinished.isBlocking))
-    return { ...buildReport(io, name, namedInspection, []), commands: [], inspection: inspection };
+    return { ...buildReport(io, name, namedInspection, noNextCommands), commands: [], inspection };
 
   const lastFix = before?.fix?.choice;
   const earlierFixes = [...(failedFixes.get(name) ?? []), ...(lastFix ? [lastFix] : [])];
@@ -59,7 +60,7 @@ export async function checkCluster(io: CommandIo, check: ClusterCheck, options: 
       io,
       name,
       namedInspection,
-      [],
+      noNextCommands,
       choice && { command, planned: describePlannedFix(inspection, choice) },
     ),
     fix: choice && {
@@ -70,10 +71,11 @@ export async function checkCluster(io: CommandIo, check: ClusterCheck, options: 
     },
     // The pages of the app on which the user can act on these findings.
     opens: isSaved ? listPages(listFindingsToActOn(inspection)) : [],
-    inspection: inspection,
+    inspection,
   };
   if (!isSaved) return report;
   // The choices for a missing host are shown only once the other members are repaired, or their repair has not helped.
+  // A fix counts as tried if the previous report began with the same finding.
   const hasUntriedFix = choice !== undefined && before?.findings[0]?.id !== report.findings[0]?.id;
   const lostHosts = hasUntriedFix ? undefined : findLostHosts(inspection.evidence);
   // `recovery` is about hosts that moved, are unreachable or were reinstalled, or else about former members that are
@@ -91,10 +93,10 @@ async function inspect(io: CommandIo, { target, sandbox, before }: ClusterCheck,
   };
   const lastInspection = before?.inspection;
   if (lastInspection === undefined || before?.fix === undefined) return run(lastInspection);
-  return dismissGuesses(
-    lastInspection.diagnosis,
-    await inspectAfterFix(lastInspection.diagnosis, lastInspection, run, options.signal),
-  );
+  const diagnosisBeforeFix = lastInspection.diagnosis;
+  const settled = await inspectAfterFix(diagnosisBeforeFix, lastInspection, run, options.signal);
+  // If every member serves, new findings that are only possible become one warning.
+  return dismissGuesses(diagnosisBeforeFix, settled);
 }
 
 const isSameFinding = (one: Finding, other: Finding): boolean =>

@@ -38,6 +38,7 @@ export interface UndoResult {
   outcome: 'undone' | 'partly' | 'refused' | 'declined' | 'nothing';
   after: EndpointsInspection;
   notes: ReportSection[];
+  /** The logins, endpoints and client files with which the cluster was inspected. */
   given: EndpointOptions;
 }
 
@@ -68,6 +69,7 @@ export function undoRepair(
     withIdleHosts(io, given, options, (hosts) =>
       undoOnHosts(hosts, given, { io, record, client, job, signal: options.signal }),
     );
+  // The client's host is needed only if the repair left undo scripts there. An empty `ssh` stands for this computer.
   if (!program?.scripts.length) return undo();
   return withClientHost(io, { ssh: program.ssh || undefined }, options, undo);
 }
@@ -138,7 +140,7 @@ async function readStates({ record, transports, client, signal }: UndoContext): 
 
 /** A failed step does not keep the other hosts from getting their files back, but no member is restarted after it. */
 async function runUndo(undo: Undo, { io, record, transports, client, job, signal }: UndoContext): Promise<UndoEnd> {
-  const { steps, stale, unreached } = undo;
+  const { steps, stale, unreached: uncheckedHosts } = undo;
   const allTransports = new Map(transports);
   if (client && record.program) allTransports.set(nameProgramHost(record.program), client);
   const runner = new RepairRunner(undo, { transports: allTransports, askPassphrase: async () => undefined, signal });
@@ -172,7 +174,7 @@ async function runUndo(undo: Undo, { io, record, transports, client, job, signal
     }
   }
   const notes = [
-    ...describeUnfinishedHosts([...unreached, ...failedHosts], failures, record),
+    ...describeUnfinishedHosts([...uncheckedHosts, ...failedHosts], failures, record),
     ...describeMissingBackups(undo, record),
   ];
   if (notes.length > 0) return { outcome: 'partly', notes };
@@ -217,6 +219,7 @@ function describeMissingBackups(undo: Undo, { id }: RepairRecord): ReportSection
   ];
 }
 
+/** Names the members that keep the repair's settings. `obstacle` says why the undo does not restart them. */
 function describeStale({ stale, obstacle }: Undo): ReportSection[] {
   if (obstacle === undefined) return [];
   const names = cleanLine(formatList(stale));

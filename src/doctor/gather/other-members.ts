@@ -38,15 +38,17 @@ interface Observer extends HostContext {
 
 export async function observeOthers(context: HostContext, credentials: DialCredentials): Promise<OtherMember[]> {
   const { evidence, transports } = context;
+  // An observer is a member whose etcd settings were read from its host.
   // If the user gave endpoints and client files but no login, only those connections were asked for.
   const possibleObservers = evidence.members.filter(
     ({ settings, login }) => settings.length > 0 && (login || !evidence.client),
   );
   const from = possibleObservers.find(({ memberList }) => memberList) ?? possibleObservers[0];
   const transport = from && transports.get(from.name);
+  // A member list that comes only from the settings (--initial-cluster) has no member IDs to check the answers against.
   if (from === undefined || transport === undefined || findMembership(evidence).source === 'settings') return [];
   const observer: Observer = { ...context, from, transport, credentials, clients: [] };
-  // Members that this computer has sampled already are skipped.
+  // A member is skipped if the user gave its endpoint (`given`), and this computer has sampled it there already.
   const others = listLeftOut(evidence).filter(({ given }) => given?.sample === undefined);
   try {
     const observing = others
@@ -87,7 +89,8 @@ async function observeMember(listed: ListedMember, observer: Observer): Promise<
     return inspectPort({ from: from.name, to: name, port, url }, options);
   };
   const dials = (await Promise.all([probe('client'), probe('peer')])).flat();
-  const result = findPortFault(dials, observer) ?? (await sampleMember(listed, urls.client, dials[0], observer));
+  const [clientDial] = dials;
+  const result = findPortFault(dials, observer) ?? (await sampleMember(listed, urls.client, clientDial, observer));
   const isListening = dials.some((dial) => dial.port === 'peer' && hasReachedTls(dial));
   const peer = dials.find(({ port, chain }) => port === 'peer' && chain.length > 0);
   const presented = peer && { url: peer.url, chain: peer.chain, chainPem: peer.chainPem };
@@ -102,6 +105,7 @@ function chooseUrls({ peerUrls, clientUrls = [] }: ListedMember, from: MemberEvi
   const parse = (urls: readonly string[]): UrlParts[] =>
     urls.flatMap((url) => (/^https?:/.test(url) && URL.canParse(url) && parseUrl(url)) || []);
   const isOnLoopback = isLoopback(parseUrl(from.peerUrl ?? '')?.host ?? '');
+  // Loopback, wildcard and link-local addresses name no other machine. Loopback counts if the observer uses it too.
   const isUsable = ({ host }: UrlParts) => isOrdinaryHost(host) || (isOnLoopback && isLoopback(host));
   const peer = parse(peerUrls).find(isUsable);
   // The guess takes its scheme and port from this URL.
@@ -170,6 +174,10 @@ function findHandshakeFault(dial: DialEvidence, url: UrlParts, observer: Observe
   return result.ok ? undefined : result.problems[0]?.message;
 }
 
+/**
+ * Connects with the user's client files if they have verified the observing member, or if the URL needs no TLS.
+ * Otherwise openssl connects on the observer's host, with the files that are there.
+ */
 function openClient(url: UrlParts, observer: Observer): EndpointClient | undefined {
   const { from, transport, credentials } = observer;
   const { caPem = '', certPem, keyPem } = credentials;

@@ -48,14 +48,15 @@ export async function findPastedMember(pasted: PastedText, context: HostContext)
   const { transport, facts, found, signal, gap } = context;
   if (!listInstances(found).every(isUnused) || transport.kind !== 'ssh') return undefined;
   // The text is parsed twice: first to learn which users' home folders it needs, then with those folders.
+  // An undefined user stands for the SSH login.
   const users = new Set<string | undefined>();
   const noteUser = (user: string | undefined) => void users.add(user);
   if (readPastedStarts(pasted.text, { hostname: facts.hostname, findHome: noteUser }).length === 0) return undefined;
 
   const remote = await openRemoteHost(transport, signal);
+  const findHomeOnHost = (user: string) => remote.scripts.findValue(`~${user}`);
   const homes = new Map<string | undefined, string | undefined>();
-  for (const user of [...users].slice(0, MAX_USERS))
-    homes.set(user, await remote.scripts.findValue(`~${user ?? facts.user}`));
+  for (const user of [...users].slice(0, MAX_USERS)) homes.set(user, await findHomeOnHost(user ?? facts.user));
   const starts = readPastedStarts(pasted.text, { hostname: facts.hostname, findHome: (user) => homes.get(user) });
   const start = await chooseStart(starts, pasted, remote, context);
   if (start === undefined) return undefined;
@@ -123,6 +124,7 @@ async function createMember(start: PastedStart, context: HostContext): Promise<P
   const configSetting = getSetting(withoutConfigFile, 'config-file');
   const path = configSetting === '' ? undefined : withoutConfigFile.locate(configSetting).path;
   const text = path === undefined ? undefined : (await openRemoteHost(transport, signal, path)).text;
+  // An empty `inside` says that the file is on the host itself, not in a container.
   const file = path === undefined || text === undefined ? undefined : { path, text, inside: '' };
   // The version is known only for the host's own etcd. Asking another program would run what the text names.
   const version = ['etcd', facts.etcd?.path].includes(program) ? facts.etcd?.version : undefined;
@@ -176,9 +178,10 @@ export function markAsPasted(member: MemberEvidence, start: ManualStart): void {
   // Without data, the start is the first. It is assumed to be the login's, unless another account owns the key.
   const firstUser = owner === facts?.user ? owner : undefined;
   const user = start.user ?? (dataDir?.hasWal ? dataDir.writtenBy?.user : firstUser);
-  // The account's PATH may have another etcd than the one whose version is known.
+  // Existing data must not meet another version: the account's PATH may have another etcd than the known one.
   const program = dataDir?.hasWal && start.program === 'etcd' ? (facts?.etcd?.path ?? 'etcd') : start.program;
   member.manualStart = { ...start, program, user };
   // New files need an owner even if the account is unknown. stat prints UNKNOWN for a user ID without a name.
+  // `said` is empty, because no service manager reports a state.
   member.notRunning = { manager: BY_HAND, said: '', user: user ?? (owner === 'UNKNOWN' ? 'root' : owner) };
 }

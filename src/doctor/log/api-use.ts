@@ -19,6 +19,7 @@ export interface ApiUse {
 
 const V2_PATH = /\/v2\/keys(?<key>\/[^\s"'?]*)?/;
 const V3_PATH = /\/v3(?:alpha|beta)?\/kv\/(?<call>put|range|txn|deleterange)\b/;
+/** Signs of a v2 write: curl's `-X PUT` or `-d value=…`, `"PUT ` in an access log, or Python's requests. */
 const V2_WRITES =
   /-X ?["']?(?:PUT|POST|PATCH)|"(?:PUT|POST) |\s(?:-d|--data\S*)[ =]?["']?value=|requests\.(?:put|post)/i;
 const BASE64_KEY = /"key"\s*:\s*"(?<key>[\w+/=]+)"/;
@@ -30,6 +31,7 @@ const V2_COMMANDS = /^(?:set|mk|mkdir|setdir|updatedir|update|ls|rm|rmdir)$/;
 const V3_COMMANDS = /^(?:put|del|txn)$/;
 const WRITES = /^(?:set|mk|update|put)$/;
 const READS = /^(?:get|ls|watch)$/;
+/** Flags that are taken as a sign of etcdctl's v3 mode. */
 const V3_FLAGS = /--(?:prefix|from-key|keys-only|count-only|print-value-only|cacert|endpoints|write-out)\b|\s-w\s/;
 
 /** The key at the start of a command's arguments, without its quotes; '' if there is none. */
@@ -118,10 +120,11 @@ const V2_MISS = anyOf([
   // python-etcd
   /EtcdKeyNotFound: Key not found : (?<path>\S+)/,
 ]);
-/** flannel's message for a missing configuration, since 0.18. */
+/** flannel's message for a missing configuration, since 0.18. It does not name the key, so the group is empty. */
 const V3_MISS = /(?<key>)Did you create your config using etcdv3 API\?/;
 /** A response of the JSON gateway with only a header. One with keys has "kvs". */
 const V3_EMPTY = /^\{"header": ?\{[^{}]*\}\}$/;
+/** A user's own words for a missing key, such as "returns nothing" or "can't see". */
 const SAYS_MISSING =
   /\b(?:key not found|does ?n[o']t exist|nothing|empty|not (?:accessible|visible|there|found|available)|can(?:'t|not| not) (?:see|find|get|read|access)|no (?:output|results?|value|keys?|data)|missing|disappear\w*|null|(?:does ?n[o']t|do ?n[o']t) (?:match|see|show|return|get|appear))\b/i;
 
@@ -146,6 +149,7 @@ function readMiss(line: LogLine, lines: readonly LogLine[]): Miss | undefined {
 /** Whether the keys are equal, or one is a directory above the other. An unknown key ('') matches every key. */
 const isSameKey = (one: string, other: string): boolean => {
   const [onePath, otherPath] = [one, other].map((key) => `/${key.replace(/^\/|\/$/g, '')}/`.replace('//', '/'));
+  // Both paths are always defined. The tests for undefined are for the type checker.
   return (
     onePath === undefined || otherPath === undefined || onePath.startsWith(otherPath) || otherPath.startsWith(onePath)
   );
@@ -181,12 +185,15 @@ export const findSeparateStores = memoizeByLog((lines): SeparateStores | undefin
         isTyped: read.isTyped,
         lines: [write.line, read.line],
       };
-    // The text shows no write, but the key or the program may tell. Kubernetes has used only v3 since release 1.6.
+    // The text shows no write, but the key or the program may tell.
+    // The root was listed, as with `etcdctl ls /`, and no line of output starts with a key.
     const isRootEmpty = read.key === '/' && !lines.some(({ raw }) => /^\/\w/.test(raw));
+    // Kubernetes has used only v3 since release 1.6.
     if (read.version === 2 && read.isTyped && isRootEmpty && mentionsClient(lines, OF_KUBERNETES))
       return { written: 3, key: '/registry', isTyped: true, lines: [read.line] };
     if (read.version === 2 && read.isTyped && (KEYS_OF_V3.test(read.key) || mentionsClient(lines, V3_CLIENTS)))
       return { written: 3, key: read.key, isTyped: true, lines: [read.line] };
+    // flannel's own message suggests that its configuration was written through v2.
     if (V3_MISS.test(read.line.raw)) return { written: 2, key: read.key, isTyped: false, lines: [read.line] };
   }
   return undefined;

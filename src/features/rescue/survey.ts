@@ -137,6 +137,7 @@ export async function assertRescueNeeded(
   const decision = await inspectMembers(rescue, transports, { gone, intact, changed });
   // `members` are those that have the quorum, or could form it.
   const { verdict, members } = decision;
+  // `--over` names the cluster, to confirm a rescue although most members may still have their data.
   const isForcedByUser = verdict === 'may-form-quorum' && rescue.options.over !== undefined;
   if (verdict === 'needed' || isForcedByUser)
     return { gone, withData, changed, answering: gone.filter((host) => members.includes(host)) };
@@ -144,9 +145,14 @@ export async function assertRescueNeeded(
   throw createRefusal(rescue, { ...decision, transports, gone, intact, changed });
 }
 
-/** Runs survey.sh on each host: whether it has a database, and whether the interrupted rescue has changed it. */
+/**
+ * Runs survey.sh on each host: whether it has a database, and whether the interrupted rescue has changed it. The script
+ * prints `data` for a database in the present data directory, `restored` for one in a new data directory, and
+ * `aside STAMP` for each directory that a restore has moved aside.
+ */
 function inspectDisks({ loaded, wanted, run }: Rescue, transports: Transports, interrupted?: Interrupted) {
   const disks = [...transports].map(async ([host, transport]) => {
+    // The member's present data directory, and the one that the rescue restores into. A pending edit makes them differ.
     const args = [loaded.profile, wanted].map((each) => getLayout(each, { name: host, init: transport.init }).dataDir);
     const options = { args, privileged: true, signal: run.signal, label: t`look for data` };
     const lines = splitLines((await transport.exec(SURVEY, options)).stdout);
@@ -165,6 +171,7 @@ function inspectDisks({ loaded, wanted, run }: Rescue, transports: Transports, i
 /**
  * Collects the evidence for `decideOnRescue`. It asks the members from this computer, and dials the missing ones from each
  * remaining host as well.
+ * @returns the decision, and as `outOfReach` the missing hosts whose etcd does not answer this computer
  */
 async function inspectMembers(
   { loaded: { profile }, state, run: { signal } }: Rescue,
@@ -179,6 +186,8 @@ async function inspectMembers(
     access && sampleCluster({ members: unchangedMembers, ...access, transports }),
     gatherDials({ members: missingMembers, credentials: access?.credentials ?? {}, via: transports, signal }),
   ]);
+  // `decideOnRescue` does not count a host as remaining if it has an `sshError` and no dial reaches its etcd, or if it
+  // has no data of the old cluster (`isReinstalled`).
   const toEvidence = ({ name }: { name: string }): MemberEvidence => {
     const sample = health?.members.find((each) => each.name === name)?.sample;
     const evidence = { name, sample, settings: [], unknownSettings: [], files: {}, addresses: [] };

@@ -34,10 +34,12 @@ function findProblem(cluster: ClusterView, view: HostView): DiskProblem | undefi
 function classifyContents(view: HostView, missing: readonly MissingDisk[]): DiskProblem['contents'] {
   // `isOurs`: the host has this cluster's configuration or certificates.
   const { isOurs, process, facts, layout } = view;
+  // A "former" folder is in the host's configuration, but no longer in the profile.
   const isDataDirChanging = isOurs && listFormerFolders(view).length > 0;
   if (isDataDirChanging) return 'data-elsewhere';
+  const hasEmptyFolder = missing.some(({ hasFiles }) => !hasFiles);
   // The data counts even if the operation would replace it: the user may yet decline, and a rescue needs it.
-  if (!hasWal(view) || missing.some(({ hasFiles }) => !hasFiles)) return 'no-data';
+  if (!hasWal(view) || hasEmptyFolder) return 'no-data';
   // A disk is "guarded" if the member's service waits for it. The service then never starts with the files that are
   // visible without the disk.
   const guarded = listGuardedDisks(view);
@@ -56,6 +58,7 @@ function findMissingFormerDisk(view: HostView): DiskProblem | undefined {
   if (!view.isOurs || (hasWal(view) && view.disks.some(isDataDisk))) return undefined;
   const guarded = listGuardedDisks(view);
   const points = listMissingFormerDisks(view).filter((point) => guarded.includes(point));
+  // `fields` is empty, because the folders on these disks are no longer those of the profile.
   return points.length > 0 ? { views: [view], points, fields: [], contents: 'no-data' } : undefined;
 }
 

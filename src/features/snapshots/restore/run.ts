@@ -49,7 +49,7 @@ export interface RestoreOptions extends CopyReadOptions, RestoreConsents {
  * @throws WizardError
  */
 export async function restoreFromFile(
-  given: CommandIo,
+  ioWithoutSecrets: CommandIo,
   reference: string,
   fileArgument: string | undefined,
   options: RestoreOptions,
@@ -64,7 +64,7 @@ export async function restoreFromFile(
         quoteAll(['etcd-wizard', 'snapshot', 'list', reference]),
       ],
     });
-  const io = await loadSecretFiles(given, options);
+  const io = await loadSecretFiles(ioWithoutSecrets, options);
   const loaded = await openProfile(io, reference);
   const { profile } = loaded;
   let file = await fetchBackup(io, fileArgument, {
@@ -102,7 +102,7 @@ export async function buildRequest(
   reference: string,
   options: RestoreOptions & { file: string; asks?: boolean },
 ): Promise<OperationRequest & RestoreRun> {
-  const { takeOver = [], asks = canAsk(io) } = options;
+  const { takeOver = [], asks: asksForName = canAsk(io) } = options;
   const { name } = loaded.profile;
   const restore = await prepareRestore(io, loaded, reference, options);
   const request = { profile: loaded, profileName: reference, takeOver, operation: createRestore(restore) };
@@ -110,11 +110,12 @@ export async function buildRequest(
     ...request,
     // Wraps `converge`, which plans and applies. A restore may have to replace the CA, either by choice or after an offer.
     async around(converge, run) {
-      if (restore.isServing && !restore.isConfirmed && asks) {
+      if (restore.isServing && !restore.isConfirmed && asksForName) {
         if (!(await run.interaction.typeName(name, describeDataLoss(name, restore)))) return DECLINED;
         restore.isConfirmed = true;
       }
       const context = { io, options, run };
+      // The request stays as it is, unless the user has asked for a new CA or an interrupted run has created one.
       const requestWithCa = (await withChosenCa(request, context)) ?? request;
       const { outcome, summary, plan } = await convergeWithOffer(requestWithCa, context, converge);
       return { outcome, summary: [...summary, ...(outcome === 'healthy' ? listNextSteps(plan) : [])] };
@@ -149,7 +150,7 @@ export async function prepareRestore(
   // `known.restore` is this computer's note of an unfinished restore. If etcd-wizard 1.1.0 wrote it and the preparation renames
   // keys, the checksums differ. The restore then starts over, which is safe.
   const interrupted = known.restore?.checksum === prepared.checksum ? known.restore : undefined;
-  const at = parseSnapshotName(basename(path))?.at.getTime();
+  const takenAt = parseSnapshotName(basename(path))?.at.getTime();
   return {
     file: basename(path),
     path,
@@ -159,13 +160,14 @@ export async function prepareRestore(
     revision: snapshot.revision,
     point: toRestorePoint(snapshot),
     storageVersion: snapshot.storageVersion,
-    ...(at !== undefined && { at }),
+    ...(takenAt !== undefined && { at: takenAt }),
     token: interrupted?.token ?? createToken(profile),
     begunAt: interrupted?.begunAt ?? Date.now(),
     ...(!options.skipRevocations && { revocations: await readRevocations(path, known, io.signal) }),
     ...(snapshot.limitsClients && { limitsClients: true }),
-    // An interrupted restore, of any snapshot, may have moved the data aside.
+    // `exchanges`: an interrupted restore, of any snapshot, has begun to swap the data, and may have moved it aside.
     ...(known.restore?.exchanges && { exchanges: true }),
+    // The members in another cluster's snapshot are not former members of this one.
     leftOut: options.otherCluster ? [] : listLeftOut(snapshot, profile),
     formerSize: unique(snapshot.members.map(({ name }) => name)).length,
     isConfirmed: over !== undefined || interrupted !== undefined,
@@ -224,8 +226,8 @@ async function readCurrentRevision(
   profile: Profile,
   state: ClusterState,
 ): Promise<Pick<RestoreRequest, 'isServing' | 'present'>> {
-  const present = await askCluster(profile, state, (client) => client.revision());
-  return present === undefined ? {} : { isServing: true, present };
+  const revision = await askCluster(profile, state, (client) => client.revision());
+  return revision === undefined ? {} : { isServing: true, present: revision };
 }
 
 const describeDataLoss = (name: string, { revision, at }: RestoreRequest): string =>
@@ -241,8 +243,8 @@ function listLeftOut(content: SnapshotContent, { hosts }: Profile): LostHost[] {
   });
 }
 
-/** Findings about revisions that clients have already seen. Their remedies apply after the restore. */
-const RESTART_FINDINGS = ['revision-bump', 'revision-repeats', 'watchers-miss-changes'];
+/** Findings about revisions that clients have already seen. Their remedy is to restart those clients afterwards. */
+const REVISION_FINDINGS = ['revision-bump', 'revision-repeats', 'watchers-miss-changes'];
 
 /** Repeats the plan's advice that still matters after the restore, for the summary. */
 export function listNextSteps({ actions, findings }: Plan): string[] {
@@ -260,5 +262,5 @@ export function listNextSteps({ actions, findings }: Plan): string[] {
     lines.push(
       t`Any data that a host had is next to the new data, in a directory with ".before-" in its name. Delete it when you no longer need it.`,
     );
-  return [...lines, ...findings.flatMap(({ id, remedy }) => (RESTART_FINDINGS.includes(id) ? remedy : []))];
+  return [...lines, ...findings.flatMap(({ id, remedy }) => (REVISION_FINDINGS.includes(id) ? remedy : []))];
 }

@@ -37,7 +37,7 @@ export async function buildRequest(
 ): Promise<OperationRequest> {
   if (others.keepCopies !== undefined && copyTo === undefined && loaded.file.snapshots?.copies === undefined)
     throw new WizardError('usage', t`--keep-copies requires --copy-to: off-site copies are not set up yet.`);
-  // `to` is undefined unless this command sets the destination.
+  // `to` is undefined unless this command sets the destination. `alias` is its SSH host as the user typed it.
   const { to, alias } = copyTo === undefined ? {} : await resolveCopyPlace(copyTo, io.environment);
   const options = { ...others, copyTo: to };
   const apply = (file: ProfileFile) => withSchedule(file, options);
@@ -74,11 +74,12 @@ export async function buildRequest(
       const { copies } = profile.snapshots ?? {};
       const areBackupsOn = ({ outcome }: RunEnd) => outcome !== 'declined' && profile.snapshots !== undefined;
       const listHint = [t`To list the backups:`, `  etcd-wizard snapshot list ${quote(reference)}`];
-      const asksForCopies = to !== undefined || options.copyLoginFile || options.copyPasswordFile;
-      if (copies === undefined || !asksForCopies) {
+      const setsDestinationOrSecrets = to !== undefined || options.copyLoginFile || options.copyPasswordFile;
+      if (copies === undefined || !setsDestinationOrSecrets) {
         const end = await converge(request, run);
         return { outcome: end.outcome, summary: [...end.summary, ...(areBackupsOn(end) ? listHint : [])] };
       }
+      // If backups were on before, the hosts may already have the secrets for copies (`isKnown`).
       const hadBackups = loaded.file.snapshots !== undefined;
       const destination = { profile, to: copies.to, alias, isKnown: hadBackups, options };
       return withCopyAccess(io, destination, run, async ({ secrets, file: passwordFile, grant }) => {
