@@ -16,6 +16,7 @@ export interface MemberView {
   latencies: readonly (number | undefined)[];
   /** This computer's records of the certificates that were installed on the hosts, for all members. */
   recorded: readonly RecordedCertificate[];
+  /** The available width, in terminal columns. */
   cells: number;
 }
 

@@ -22,6 +22,7 @@ type MakeIo = (flags: GlobalFlags) => CommandIo;
  * @param start runs the chosen command's function; a caller that only reads the definitions passes a no-op
  */
 export function createProgram(version: string, start: ConstructorParameters<typeof CliCommand>[0]): CliCommand {
+  const minRefreshSeconds = 0.2;
   const program = new CliCommand(start, 'etcd-wizard')
     .description('Sets up etcd clusters over SSH, with TLS on every connection, and keeps them healthy.')
     .version(version, '--version', 'print the version')
@@ -32,7 +33,7 @@ export function createProgram(version: string, start: ConstructorParameters<type
     .addOption(
       new Option('--lang <language>', 'interface language; default: from the locale').choices(Object.keys(LANGUAGES)),
     )
-    .secondsOption('--refresh <seconds>', 'minimum time between redraws, for slow serial lines', 0.2)
+    .secondsOption('--refresh <seconds>', 'minimum time between redraws, for slow serial lines', minRefreshSeconds)
     .option('--verbose', 'also show each command run on a host, and its output')
     .option('--log-file <file>', 'also append every step to this file, as JSON')
     .helpOption('-h, --help', 'show this help')
@@ -107,6 +108,7 @@ export async function runProgram(argv: readonly string[], makeIo: MakeIo): Promi
   const program = createProgram(version, async (work, args, command) => {
     // Completes the retry commands that an error suggests with what the user has typed.
     const completeRetry = createRetryCompleter(command);
+    // `nameCommands` rewrites `etcd-wizard` in messages to the command that starts this program here.
     const io = nameCommands({ ...makeIo(parseGlobalFlags(program.opts())), completeRetry });
     try {
       code = await work(io, ...(args as never[]));

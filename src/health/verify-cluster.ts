@@ -107,6 +107,7 @@ async function checkMembers(run: VerificationRun): Promise<void> {
     for (const { name } of missing) run.problems.push(t`${name} is not in the cluster’s member list.`);
     for (const { name, id } of surplus.filter((each) => !run.skipped?.includes(each.name)))
       run.problems.push(t`The cluster has a member that is not in the profile: ${name || t`${id} (never started)`}.`);
+    // While a move to new addresses is unfinished, the cluster may rightly list other peer URLs.
     if (run.isMidMove) return;
     for (const member of run.members) {
       // A member that is not listed was reported above, so the default lets it pass here.

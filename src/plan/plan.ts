@@ -61,6 +61,7 @@ export function planCluster(input: PlanInput, operation: OperationPlan = {}): Pl
   };
   // Every plan passes these guards, also one that an operation has built itself.
   const safePlan = refuseIfUnsafe(cluster, planWithSkipped);
+  // If the plan follows the profile, the preflight checks have decided which etcd a stopped member may start.
   const followsProfile = !operation.replace && !isRenewal(input);
   const planWithSafeStarts = withFallbacks(cluster, checkNextStarts(cluster, safePlan, { followsProfile }));
   return withOutages(cluster, checkQuota(cluster, planWithSafeStarts));
@@ -101,6 +102,7 @@ function describeCluster(input: PlanInput, cluster: ClusterView): Omit<Plan, 'fi
     resolved,
     ...(formerPorts && { formerPorts }),
     ...(isDegraded && { down }),
+    // Most members are running, but the cluster does not serve with a quorum.
     ...(!cluster.serves && hasRunningMajority(cluster) && { isUnresponsive: true as const }),
   };
 }
@@ -137,6 +139,7 @@ function buildPlan(input: PlanInput, cluster: ClusterView, operation: OperationP
   const base = describeCluster(input, cluster);
   if (operation.replace) return { ...base, ...operation.replace(cluster) };
   const findings = preflight(cluster, operation.check);
+  // An operation may plan steps that resolve the blocking findings (`unblock`). The rest is planned after those.
   if (isBlocked({ findings })) return { ...base, findings, actions: [], ...operation.unblock?.(cluster, findings) };
   const requests = planRequests(cluster);
   // The configuration depends on etcd's version, which is unknown until the package manager has its lists. Such hosts
@@ -185,6 +188,7 @@ function buildPlan(input: PlanInput, cluster: ClusterView, operation: OperationP
       requests?.findings,
       missingCertificates && noteWaiting(cluster, missingCertificates, actions),
     ]),
+    // A round begins when the earlier ones are done and the cluster is healthy. Most plans have only round 1.
     actions: actions.toSorted((a, b) => (a.round ?? 1) - (b.round ?? 1)),
     ...(missingCertificates && { waiting: missingCertificates }),
     ...(isRenewal(input) && { renewal: true as const }),
@@ -216,7 +220,8 @@ export function listLeavesToSign({ actions }: Plan): LeafSpec[] {
  * signed, or if the profile has changed the CA's location (`caPlace`) since the cluster was last verified.
  */
 export function needsAuthority({ profile, state }: Pick<PlanInput, 'profile' | 'state'>, plan: Plan): boolean {
-  if (plan.removal || profile.ca.source === 'self-signed' || isBlocked(plan)) return false;
+  const isUninstall = plan.removal;
+  if (isUninstall || profile.ca.source === 'self-signed' || isBlocked(plan)) return false;
   if (listLeavesToSign(plan).length > 0) return true;
   // The cluster has its own intermediate CA, so the external one is needed only to create that.
   if (hasOwnAuthority(profile)) return state.ca.client === undefined;

@@ -39,8 +39,8 @@ export class SshTunnels {
   }
 
   /**
-   * Opens one connection for each host and keeps it until `close`. A refused login is not repeated. @param name the
-   * member's name
+   * Opens one connection for each host and keeps it until `close`. A refused login is not repeated.
+   * @param name the member's name
    */
   async open(name: string): Promise<Transport> {
     const tunnel = this.#tunnels.get(name) ?? this.#connect(name);

@@ -81,6 +81,7 @@ export function listChannels(cluster: string, currentDestination?: NotifyDestina
       title: t`Webhook`,
       detail: t`Slack, Discord, Home Assistant and others`,
       about: '',
+      // The webhook's URL is its secret, so it is asked for later.
       fields: [],
       build: () => ({ to: 'webhook' }),
     },

@@ -48,6 +48,7 @@ export function Wizard(props: WizardProps): ReactNode {
 function WizardQuestions(props: WizardProps & { context: WizardContext; draft: WizardDraft | undefined }): ReactNode {
   const { services, prompts, onCancel, settingsOf, draft } = props;
   const { columns } = useWindowSize();
+  // `isGuided`: only hosts, topology and CA are asked about. The rest keeps its defaults until the user changes them.
   const context: WizardContext = { ...props.context, isGuided: true };
   const { state, setState, dispatch, error, dismissError } = useWizardState(props, () => startWizard(context, draft));
   const [isResumed, setResumed] = useState(draft !== undefined);
@@ -58,11 +59,13 @@ function WizardQuestions(props: WizardProps & { context: WizardContext; draft: W
   const logins = useLogins(services, prompts, hosts, dispatch);
   const dnsNames = hosts.flatMap((host) => host.dnsNames);
   const resolvedNames = useResolvedNames(services, dnsNames);
-  const check = useCaCheck(services, prompts, acceptDefaults(state).answers);
+  const answersWithDefaults = acceptDefaults(state).answers;
+  const check = useCaCheck(services, prompts, answersWithDefaults);
 
   const leave = () =>
     onCancel(toDraft(state) === undefined ? undefined : t`Your answers are saved. Choose New cluster to resume.`);
   const onBack = () => {
+    // The review is the first screen of a saved cluster's settings.
     if (settingsOf !== undefined && question.kind === 'review') return leave();
     const previousState = reduce(state, { type: 'back' });
     // `current` is the open question. If going back does not change it, it is the first one.
@@ -100,13 +103,14 @@ function WizardQuestions(props: WizardProps & { context: WizardContext; draft: W
   // The topology is the first question after the logins.
   const notice = question.id === 'topology' ? logins.notice : '';
   const shared = { state, question, dispatch, onBack, title, message: getMessage(state), notice, isWhyShown, showWhy };
+  // Some logins have failed, and the user decides what to do about those hosts.
   if (logins.isDeciding) return <FailedHostsQuestion {...shared} logins={logins} />;
   return renderQuestion(shared, { services, probes: logins.probes, resolvedNames, check, onDone: logins.finish });
 }
 
 function renderQuestion(
   props: QuestionProps,
-  { check, ...hosts }: Omit<HostsProps, keyof QuestionProps> & { check: CaCheck },
+  { check, ...hostsProps }: Omit<HostsProps, keyof QuestionProps> & { check: CaCheck },
 ): ReactNode {
   const { question, dispatch } = props;
   switch (question.kind) {
@@ -116,19 +120,20 @@ function renderQuestion(
         <ChoiceQuestion
           key={question.id}
           {...props}
+          // The question about the CA also leads to the table of the certificates' names and addresses.
           onNames={question.id === 'caSource' ? () => dispatch({ type: 'edit', id: 'sanTable' }) : undefined}
         />
       );
     case 'hosts':
-      return <HostsQuestion {...props} {...hosts} />;
+      return <HostsQuestion {...props} {...hostsProps} />;
     case 'names':
-      return <NamesQuestion {...props} resolvedNames={hosts.resolvedNames} />;
+      return <NamesQuestion {...props} resolvedNames={hostsProps.resolvedNames} />;
     case 'sans':
       return <SansQuestion {...props} />;
     case 'check':
       return <CheckQuestion {...props} check={check} />;
     case 'review':
-      return <ReviewQuestion {...props} probes={hosts.probes} check={check} />;
+      return <ReviewQuestion {...props} probes={hostsProps.probes} check={check} />;
     default:
       return <LineQuestion key={question.id} {...props} />;
   }

@@ -15,6 +15,10 @@ import type { CommandIo } from '../../frontends/io.ts';
 import { listSavedClusters } from '../doctor/explain.ts';
 import { buildAnswer } from './doctor-report.ts';
 
+/**
+ * @param defaultTarget the saved cluster on whose dashboard the text was pasted, or the endpoints to offer if the text
+ * names none
+ */
 export async function buildPasteReport(
   io: CommandIo,
   text: string,
@@ -31,12 +35,13 @@ export async function buildPasteReport(
   // Adds an explanation if the error may come from a client's access being limited to a key prefix.
   const answer = explainKeyPrefixLimit(explained, saved, cluster);
   const report = buildAnswer(io, t`Pasted text`, answer, { next: suggestNextSteps(explained, saved), profile });
-  const endpoints = suggestEndpoints(evidence);
-  const targetWithoutProfile = endpoints.endpoints === '' ? defaultTarget : endpoints;
+  const targetInText = suggestEndpoints(evidence);
+  const namesNoMembers = targetInText.endpoints === '';
+  const targetWithoutProfile = namesNoMembers ? defaultTarget : targetInText;
   // What the app offers to check next.
   const inspectable = profile === undefined ? targetWithoutProfile : { profile };
   const { program } = evidence;
-  const paths = CLIENTS.find((each) => each.program.id === program?.id)?.paths;
+  const usualConfigGlobs = CLIENTS.find((each) => each.program.id === program?.id)?.paths;
   // A pasted line that starts a script counts as settings only in a terminal: piped answers do not expect that menu
   // entry.
   const settings = findSettings(text) ?? (io.interactive ? findScriptCommand(text) : undefined);
@@ -48,7 +53,7 @@ export async function buildPasteReport(
     showsFault: showsFault(diagnosis),
     // The pasted line that the first finding cites as its evidence.
     cited: evidence.lines.find(({ raw }) => diagnosis.findings[0]?.evidence[0] === raw)?.raw,
-    program: program && { ...program, path: paths?.find((path) => !path.includes('*')) },
+    program: program && { ...program, path: usualConfigGlobs?.find((path) => !path.includes('*')) },
     settings,
   };
 }
@@ -58,6 +63,7 @@ export async function buildPasteReport(
  * with corrections, unless other lines set its variables.
  */
 function findSettings(text: string): string | undefined {
+  // `knownOnly` reads only the programs of `CLIENTS`, and only connections that clearly go to etcd.
   if (readClientConfigs(text, { knownOnly: true }).length === 0) return undefined;
   const command = findEtcdctlCommand(text);
   // The text stays whole if there are ETCDCTL_ variables outside the command.

@@ -54,24 +54,27 @@ export interface Outcome {
 
 /**
  * Whether the failure is that of a member that answered at a non-loopback address. Every client would see it, wherever
- * it runs.
+ * it runs. A member has answered if its port has presented a certificate chain.
  */
 const isOfAnsweringMember = ({ isOnServer }: Failure, probe: Probe | undefined): boolean =>
   isOnServer === true && probe !== undefined && probe.port.chain.length > 0 && !isLoopbackProbe(probe);
 
 /**
- * Weakens or drops a failure if the settings have parts that the reader did not follow (see `Doubt`).
+ * Weakens or drops a failure if the settings have parts that the reader did not follow (see `Doubt`). Such a part
+ * may change which files the program can read (`access`), give it more settings (`additions`), change its files and
+ * where its addresses lead (`container`), or change `everything`.
  * @returns undefined if such a part can explain the failure
  */
 function applyDoubts({ config }: ClientTest, failure: Failure, probe: Probe | undefined): Failure | undefined {
   const { doubts = [], ca, certificate, key } = config;
   if (doubts.includes('everything')) return undefined;
+  // `faults` are mistakes in the text of the settings. They fail the first check, wherever the program runs.
   const isInSettings = config.faults !== undefined;
   if (doubts.includes('container') && !isInSettings && !isOfAnsweringMember(failure, probe)) return undefined;
   if (doubts.includes('access') && failure.id === 'file-unreadable') return undefined;
   if (!doubts.includes('additions')) return failure;
   // The program may get more settings. A fault in a file that the known settings name, or in the server, is still
-  // reported, but without edits.
+  // reported, but without edits. Half a key pair is not, because the other half may be among those settings.
   const isOfNamedFile = [ca, certificate, key].some((file) => file !== undefined && file === failure.setting);
   if (failure.id === 'key-pair-incomplete' || !(isOfNamedFile || failure.isOnServer)) return undefined;
   const certainty = failure.certainty === 'possible' ? 'possible' : 'likely';
@@ -117,6 +120,7 @@ function adviseInstalling({ ca, certificate, key }: ClientConfig, failure: Failu
 function blameAdvertisedUrl(test: ClientTest, { endpoint }: Probe, { setting, ...failure }: Failure): Failure {
   const lacksFile = failure.fix.change?.ca !== undefined || failure.fix.change?.certificate !== undefined;
   // A missing CA file or certificate, and a fault in any setting but the address, remain the client's.
+  // `config.scheme` is a separate setting for http or https, which counts as part of the address.
   if (lacksFile || (setting !== endpoint.setting && setting !== test.config.scheme)) return { ...failure, setting };
   const { name } = test.config.program;
   const fix = failure.isOnServer ? failure.fix : fixServer(test, t`Correct this member’s --advertise-client-urls.`);

@@ -1,7 +1,12 @@
 /**
  * Builds the doctor's default answer: what is wrong, where, the deciding fact, and one fix or one next step. Each
  * `answer…` function gives `fitSections` the parts that are always shown, and then longer forms in the order of their
- * importance. A "form" is one wording of a part, and a "gap" is a check that could not run.
+ * importance. A "form" is one wording of a part, and a "gap" is a check that could not run. An "ending" closes the
+ * answer to a pasted text in place of a next step: the repair command, or why the doctor cannot log in.
+ *
+ * The forms of a fix (fix-forms.ts) are `least`, `partial` and `whole`, in order of length. `exact` is the compact
+ * form of a fix that consists of commands and edits, such as a client's. A form's `rest` names what the full report
+ * adds, for the footer (`more`).
  */
 
 import { cleanLine } from '../../base/clean.ts';
@@ -75,6 +80,7 @@ interface CauseParts {
   needsConfirmation: boolean;
   /** The fatal log line of an affected member is shown, which already is a fact about this finding. */
   hasFatalFact: boolean;
+  /** The other proved or likely findings, except those that are only the consequence of (`under`) another. */
   otherFindings: Finding[];
 }
 
@@ -150,6 +156,7 @@ function listCauseNeeds({ diagnosis: { client } }: ReportInput, parts: CausePart
     trial,
   } = parts;
   return [
+    // Each form replaces the one before it if it fits. So a client's fix keeps at least its first section.
     exact && client && { fix: exact.slice(0, 1) },
     exact && { fix: exact, more: [] },
     briefFacts[0],
@@ -193,6 +200,7 @@ function reportInspection({ inspections }: FixForms, { evidence }: ReportInput):
 
 /** A setting that differs from the last healthy state tells the user more than a modified file. */
 function reportChangedSetting({ hosts, evidence: facts }: Finding, { evidence }: ReportInput): ReportSection[] {
+  // A change that a replay would undo (`isReplayed`) concerns a file or a setting, and only a file has a `path`.
   const [changed, ...others] = (evidence.sinceHealthy?.changes ?? []).filter(
     ({ host = '', path, isReplayed }) => isReplayed && path === undefined && hosts.includes(host),
   );
@@ -223,8 +231,10 @@ const reportTitle = (finding: Finding): ReportSection =>
 /** The next command of this program; without one, the check that the catalog has for the finding. */
 function reportNextStep(input: ReportInput, finding?: Finding): ReportSection[] {
   const ending = reportEnding(input);
+  // `isQuestionNext`: the front end asks what to do next, so no command is suggested.
   if (ending.length > 0 || input.isQuestionNext) return ending;
   const [first] = input.next ?? [];
+  // Adopting the cluster is a general offer, which says nothing more about this fault.
   if (first !== undefined && !first.startsWith('etcd-wizard adopt '))
     return [text(explainNextStep(first, finding?.certainty)), command(first)];
   const check = finding?.certainty === 'possible' ? finding.decide?.[0] : undefined;
@@ -320,6 +330,7 @@ function answerNothingFound(input: ReportInput): ReportSection[] {
       { blank: [BLANK] },
     ],
   );
-  // Warnings are never left out, and take no room from the rest.
+  // `title` is the headline, followed by any warnings. Only the headline was fitted, as the first section of `rest`, so
+  // the warnings are never left out and take no room from the other parts.
   return [...title, ...rest.slice(1)];
 }

@@ -2,6 +2,8 @@
  * Connections that fail or break off: alerts, refusals, silence.
  * A symptom is an error with several possible causes (`candidates`); `decide` tells the user how to find out which.
  * `certainty: 'proved'` is about the symptom only. `blames: 'other'` means the other end, not the host that logged it.
+ * `on` is what a pattern is matched against: a line's inner `error`, its `text` ("message: error"), or by default the
+ * whole line. `isFromGateway` recognizes the lines of etcd's JSON gateway, which is a client of its own server.
  */
 
 import { t } from '../../base/language.ts';
@@ -17,6 +19,10 @@ import { CERTIFICATE_CAUSES, CHECK_TARGET_LOG, TEST_CONNECTION } from './shared.
 /** Browsers, Java and others send alert 46 where Go sends 42. */
 const BAD_CERTIFICATE_ALERT = /remote error: tls: (?:bad certificate|unknown certificate(?! authority))/;
 
+/**
+ * The line is about a connection between members: it names the peer port, or its message is one of etcd's about peers,
+ * such as "failed to reach the peer URL". The "peer" in "reset by peer" and "SSL peer" is any other end.
+ */
 const isBetweenPeers = ({ port, message }: LogLine): boolean =>
   port === 'peer' || /(?<!reset by |SSL )\bpeer(?:URL)?\b|^prober |rafthttp|on stream/.test(message);
 /** The line was logged by the side that accepted the connection. */
@@ -35,6 +41,7 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
         when: (line) => isAcceptor(line) && !isBetweenPeers(line),
       },
       {
+        // An OpenSSL client's alert is not encrypted with the keys that Go expects, so etcd logs this instead.
         match: /local error: tls: bad record MAC/,
         on: 'text',
         certainty: 'proved',

@@ -1,5 +1,7 @@
 ## Prints the configuration files that may belong to clients of etcd, without their private keys.
 ## $1 is a pattern for the names of the clients' processes. The other arguments are globs of their usual files.
+## The output is a report for facts-lines.ts: a start marker, the records of `send_config`, and an `end` record.
+## MAX_FILES, the most files to print, is filled in before the script is sent. $NL is a line break.
 . ./shell-helpers.sh
 . ./may-read.sh
 . ./send-config.sh
@@ -20,8 +22,10 @@ offer() {
 IFS=$NL
 for dir in $(grep -lsxE "$programs" /proc/[0-9]*/comm | head -n 100); do
   dir=${dir%/comm}
+  ## Skips a process with another root folder, as in a container, because its paths are not those of the host.
   [ ! -e "$dir/root/" ] || [ "$dir/root/" -ef / ] || continue
   set -f
+  ## Finds absolute paths of configuration files among the arguments, also after `=`, as in --config=/etc/x.yml.
   for path in $(tr '=\000' '\n\n' 2>/dev/null <"$dir/cmdline" | grep -E '^/.*(\.(ya?ml|cfg|conf)|Corefile)$' | head -n 5); do
     ! may_read "$dir" "$path" || offer "$path"
   done

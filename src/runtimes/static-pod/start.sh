@@ -1,9 +1,13 @@
 ## Starts a static pod member: moves its manifest into the kubelet's folder, and waits until the same etcd process is
 ## seen twice in a row. With wrong settings, etcd exits within a second. The caller verifies that it joins its cluster.
 ## $5 is `start` or `restart`; common.sh describes the other arguments and the exit codes.
+## From common.sh: $manifest, its $folder, and $waiting, where the manifest is kept while the member is stopped. `out`
+## stops the member, `member` prints its process ID, and `late` is true once the timeout has passed.
+## From offline-kubelet.sh: `take_offline` restarts the kubelet without its API server, and `bring_online` undoes that.
 . ./common.sh
 . ./offline-kubelet.sh
 
+## A change to the kubelet's unit, such as a new drop-in (kubelet.ts), takes effect only when the kubelet restarts.
 if [ "$(systemctl show -p NeedDaemonReload -- kubelet.service)" != NeedDaemonReload=no ]; then
   systemctl daemon-reload && systemctl restart kubelet.service || exit 70
 fi
@@ -11,8 +15,7 @@ if ! systemctl -q is-active kubelet.service; then
   systemctl reset-failed kubelet.service 2>/dev/null
   systemctl start kubelet.service || exit 70
 fi
-## $staged is that dot file's path.
-## The manifest arrives as a dot file first, which the kubelet ignores, so it never sees an incomplete one.
+## The manifest arrives as a dot file ($staged) first. The kubelet ignores those, so it never sees half a manifest.
 install_manifest() {
   [ -e "$waiting" ] || return 0
   # Logs of containers that start from now on are newer.
@@ -32,6 +35,7 @@ install_manifest
 trap - HUP INT TERM PIPE
 [ -e "$manifest" ] || exit 71
 # The kubelet numbers the logs of its attempts and keeps the last two. It pauses 10 seconds after the first, and longer each time.
+## Prints the number of the latest attempt since the manifest was installed, such as 2 for .../etcd/2.log.
 attempt() {
   find /var/log/pods/kube-system_etcd-*/etcd -name '*.log' -newer "$manifest" 2>/dev/null |
     sed 's/.*\/\([0-9]*\)[^/]*$/\1/' | sort -n | tail -n 1

@@ -31,7 +31,10 @@ const ROOT_PROMPT = /^# +(?=\S*(?:etcdctl|curl|wget|ETCDCTL_)|export |sudo )/;
 /** A comment, a continuation, or the ">" that a shell prints before a continuation line. */
 const NO_WORD = /^(?:#|[\\`^]\s*\n|>$)/;
 
-/** Whether a line that starts with this word was meant to continue the command above it. */
+/**
+ * Whether a line that starts with this word was meant to continue the command above it. In a file, any flag or URL
+ * counts. In typed or pasted text, only a long flag such as `--cacert` does.
+ */
 const continuesCommand = ({ isFile }: Source, word: string): boolean =>
   (isFile ? /^['"]?(?:--?\w|https?:\/\/)/ : /^['"]?--\w/).test(word);
 
@@ -43,7 +46,8 @@ export function splitCommands(source: Source, { start, end }: TextRange): TextRa
   for (const { 0: token, index } of source.text.slice(start, end).matchAll(TOKEN)) {
     const span = { start: start + index, end: start + index + token.length };
     // "# etcdctl" is a root prompt in pasted text, and a comment further down in a file.
-    const mayBePrompt = source.knownOnly || (span.start === 0 && !source.isFile);
+    const isReadAsPaste = source.knownOnly;
+    const mayBePrompt = isReadAsPaste || (span.start === 0 && !source.isFile);
     const prompt = mayBePrompt ? ROOT_PROMPT.exec(token) : null;
     if (prompt !== null) {
       commands.push(...splitCommands(source, { start: span.start + prompt[0].length, end: span.end }));
@@ -85,14 +89,17 @@ export function readAssignments(source: Source, words: Value[]): Field[] {
 /** Inserts words beside `anchor`. If the command has one flag on each line, they get lines of their own below it. */
 export function insertWords(source: Source, words: string[], anchor: Value, side: 'before' | 'after'): Splice[] {
   const line = getLineSpan(source, anchor.end);
-  const rest = slice(source, { start: anchor.end, end: line.end });
+  const restOfLine = slice(source, { start: anchor.end, end: line.end });
   // A flag must not be separated from its value on the next line.
-  const isComplete = side === 'after' || anchor.text.includes('=') || /^\s+[^\s\\]/.test(rest);
-  if (isComplete && rest.endsWith('\\') && !/\s-|[;&|"']/.test(rest)) {
+  const hasValueOnLine = side === 'after' || anchor.text.includes('=') || /^\s+[^\s\\]/.test(restOfLine);
+  // The line continues with a backslash, and has no further flag, operator or quote.
+  if (hasValueOnLine && restOfLine.endsWith('\\') && !/\s-|[;&|"']/.test(restOfLine)) {
+    // The new lines are indented like the next one. 99 only bounds the search.
     const indent = /^[ \t]*/.exec(source.text.slice(line.end + 1, line.end + 99))?.[0];
     return [{ after: anchor.end, text: words.map((word) => `${indent}${word} \\`).join('\n') }];
   }
   const text = words.join(' ');
+  // The anchor without its value, such as `--cert` of `--cert=a.pem`. `context` is the text that the user is shown.
   const name = /^["']?[^=\s]*/.exec(slice(source, anchor))?.[0] ?? '';
   const context = { start: anchor.start, end: side === 'after' ? anchor.end : anchor.start + name.length };
   return side === 'after'
@@ -100,10 +107,15 @@ export function insertWords(source: Source, words: string[], anchor: Value, side
     : [{ start: anchor.start, end: anchor.start, text: `${text} `, context }];
 }
 
-/** Quotes a word within a string that `opening` starts. */
+/**
+ * Quotes a word of a command that is nested in another word.
+ * @param opening the outer word up to its opening quote or bracket, such as `$(`, `CMD="` or `'`
+ */
 export function quoteWithin(opening: string, text: string): string {
   if (opening.endsWith('(') || quote(text) === text) return quote(text);
+  // Within double quotes, the quoted word also has to be escaped for the outer shell.
   if (opening.endsWith('"')) return quote(text).replace(/["$`\\]/g, '\\$&');
+  // Within single quotes, the word gets double quotes, and an apostrophe is written as '\''.
   return `"${text.replace(/["$`\\]/g, '\\$&').replaceAll("'", "'\\''")}"`;
 }
 
@@ -125,13 +137,14 @@ export function readFlags(source: Source, words: Word[], switches: RegExp): Fiel
  * @param value the variable's value; that of an array starts with "("
  */
 export function splitsInShell(reference: string, value = ''): boolean {
+  // Without a subscript, an array yields only its first item.
   if (value.startsWith('(') && !reference.includes('[')) return false;
   return !reference.startsWith('"') || reference.includes('[@]');
 }
 
 /**
- * How a command stands within a word: in `$(…)`, stored in a variable or alias, or as an argument such as that of `sh
- * -c`. `script` is any of these with branches or functions.
+ * How a command stands within a word: in `$(…)`, stored in a variable or alias, or as an argument such as that of
+ * `sh -c`. `script` is any of these with branches or functions.
  */
 export type Nesting = 'substitution' | 'stored' | 'argument' | 'script';
 
@@ -140,6 +153,7 @@ export type Nesting = 'substitution' | 'stored' | 'argument' | 'script';
  * @param inner the text inside
  */
 export function findNesting(opening: string, inner: string): Nesting {
+  // Matches a branch, a loop, the `()` of a function, or `||` before anything but `true`, `echo`, `exit` or `:`.
   if (/(?:^|[;\s])(?:if|case|while|until) |\(\)|\|\|(?! *(?:true|echo|exit|:))/.test(inner)) return 'script';
   if (opening.includes('$')) return 'substitution';
   return ASSIGNMENT.test(opening) ? 'stored' : 'argument';

@@ -12,11 +12,13 @@ import { spareBystanders } from './bystanders.ts';
 import { type Installation, type Issuance, type MemberChange, NoStepsError } from './change.ts';
 import { listIssuedNames } from './names.ts';
 
+/** One file of certificates that the repair writes (`installation`), with the change of the member that needs it. */
 interface Use {
   change: MemberChange;
   installation: Installation;
 }
 
+/** `sharesHost` marks a member whose host also has other members of its cluster. They all have the same `host`. */
 export const areOnOneHost = (one: MemberEvidence, other: MemberEvidence): boolean =>
   one === other || (one.sharesHost === true && one.host === other.host);
 
@@ -26,7 +28,8 @@ export const identifyFile = (member: MemberEvidence, path: string): string =>
 
 /**
  * The part of a file's content that has to be the same for all members. Their names and usages may differ, and are
- * combined.
+ * combined. `issuance` is a certificate that is still to be signed, and `certificates` follow it in the file. A
+ * deferred file is written only after all members trust the new CA.
  */
 const describeContent = ({ issuance, certificates, isDeferred = false }: Installation): string =>
   [
@@ -37,6 +40,7 @@ const describeContent = ({ issuance, certificates, isDeferred = false }: Install
 
 /** @throws NoStepsError if the members need different content, or another cluster uses a file */
 export function mergeSharedFiles(changes: readonly MemberChange[]): void {
+  // A bystander is another etcd cluster on a member's host. This throws if a change touches one of its files.
   for (const change of changes) spareBystanders(change);
   const uses = changes.flatMap((change) => change.installations.map((installation) => ({ change, installation })));
   const byFile = groupBy(uses, ({ change, installation }) => identifyFile(change.member, installation.target.path));
@@ -52,6 +56,7 @@ function merge(first: Use, others: readonly Use[]): void {
     throw new NoStepsError(t`${names} share ${path}, but need different content in it.`);
   const issuances = uses.flatMap(({ installation }) => installation.issuance ?? []);
   const [firstIssuance] = issuances;
+  // The file gets only existing certificates, which are the same for all members.
   if (firstIssuance === undefined) return;
 
   const issuance = {
@@ -59,6 +64,8 @@ function merge(first: Use, others: readonly Use[]): void {
     names: unique(issuances.flatMap((each) => each.names)),
     usages: unique(issuances.flatMap((each) => each.usages)),
   };
+  // A summary has a sentence for each changed file. The first member's describes the combined certificate, and those
+  // of the others are replaced by a reference to that member.
   const entry = first.change.summary.find((each) => each.issuance === firstIssuance);
   if (entry !== undefined) {
     entry.text = describeAddedNames(issuance, path) ?? entry.text;

@@ -3,6 +3,7 @@
 ## `send FILE` and `check_login` fail unless the service has accepted the request; `why` then prints the reason.
 ## From the settings file: `service`; its `url`, `topic`, `login`, `from`, `to` or `program`; and `encryption`, curl's TLS
 ## options for mail. From watch.sh: `run`, a folder in RAM, and `now`. `me` is this host's member name.
+## `cluster` is the cluster's name. The file `secret` has the token, the mail password, or the whole URL of a webhook.
 . ../../../hosts/scripts/root-only.sh
 
 ## `escape` drops control characters and escapes quotes and backslashes. `json` also joins the lines with \n.
@@ -30,7 +31,7 @@ request() {
   esac >"$run/errors"
   return 1
 }
-## Tests the server before a message is sent. A hanging server may queue every retry, and deliver duplicates later.
+## Runs before a message is sent, because a hanging server may queue every retry and deliver duplicates later.
 # answers URL: whether its server answers anything. One that hangs takes each message all the same, and would deliver them all in the end.
 answers() {
   printf 'url = "%s/"\n' "$(server_of "$1")" | curl -q -K - -g -sS --max-time 10 -o /dev/null 2>"$run/errors"
@@ -52,8 +53,10 @@ send() {
       base64 <"$run/rest" ;;
   esac >"$run/body"
   case $service in
+    ## A webhook has no `url`: its secret is the URL, which reaches curl through `access`.
     ntfy | webhook) answers "${url:-$secret}" && request -H 'Content-Type: application/json' --data-binary "@$run/body" ${url:+"$url"} ;;
     # The server ignores a message that it has already, should its answer have been lost.
+    ## The checksum of the body is Matrix's transaction ID, so a retry has the same one.
     matrix) answers "$url" && request -X PUT --data-binary "@$run/body" "$url/$(cksum <"$run/body" | tr ' ' -)" ;;
     ## curl sends the URL's path as the EHLO name. An address literal is what hosts without a public name use.
     # The path is the name by which curl greets the server: as mail programs do, whose hosts have none in public.
@@ -69,6 +72,7 @@ check_login() {
   case $service in
     # Not /TOPIC/auth, which a token that may only publish does not pass. A bad token gets 401; old servers and proxies hide this path.
     ntfy) request "$url/v1/account" || case $answer in 40[345]*) ;; *) false ;; esac ;;
+    ## `url` is SERVER/_matrix/client/v3/rooms/!ROOM/send/m.room.message; this cuts it before /rooms.
     matrix) request "${url%%/rooms/!*}/account/whoami" ;;
     mail) request $encryption -X NOOP "$url/[127.0.0.1]" ;;
   esac

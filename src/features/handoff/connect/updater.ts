@@ -90,16 +90,17 @@ export class CopyUpdater implements ClientUpdater {
     const event = findEvent(operation, plan);
     // An operation with a plan of its own in place of applying the profile, such as a restart, changes nothing that clients have.
     if (operation.plan?.replace) {
-      if (event) await this.#restarts.measure(options, listReaderPlaces(profile, []), true);
+      const measuresAll = true;
+      if (event) await this.#restarts.measure(options, listReaderPlaces(profile, []), measuresAll);
       return { ...plan, findings: [...plan.findings, ...this.#describeEffects(event)] };
     }
-    const known = await state.read();
+    const clusterRecords = await state.read();
     const reachedMembers = profile.hosts.filter(({ name }) => !plan.skipped?.hosts.includes(name));
     this.#withheld = this.#copies.filter((copy) => isWithheld(options, reachedMembers, copy));
     const trustedCopies = this.#copies.filter((copy) => !this.#withheld.includes(copy));
     this.#warnings = await warnOfFormerMember(this.#run, trustedCopies, operation.formerHost);
     const { findings, warnings, inspections, revoked } = await inspectCopies(
-      { run: this.#run, connections: this.#connections, options, plan, known },
+      { run: this.#run, connections: this.#connections, options, plan, known: clusterRecords },
       trustedCopies,
     );
     this.#inspections = inspections;
@@ -110,12 +111,12 @@ export class CopyUpdater implements ClientUpdater {
     await this.#planSecrets(options, plan);
 
     const gainingCa = inspections.filter(({ hasNewCa, isNew }) => hasNewCa && !isNew);
-    const isAffected = event !== undefined || known.rotation !== undefined || gainingCa.length > 0;
+    const isAffected = event !== undefined || clusterRecords.rotation !== undefined || gainingCa.length > 0;
     await this.#restarts.measure(options, listReaderPlaces(profile, trustedCopies), isAffected);
     // Whether this plan adds a CA to the file of a program that reads it only at startup.
     const getsCa = ({ kind, host }: ReaderPlace) =>
       gainingCa.some(({ copy }) => copy.kind === kind && copy.host.name === host.name);
-    findings.push(...(await this.#restarts.planFindings(options, known, getsCa)));
+    findings.push(...(await this.#restarts.planFindings(options, clusterRecords, getsCa)));
     if (event === 'restore') findings.push(...this.#checkRestore(operation.restores));
 
     if (findings.some(isStop)) return { ...plan, actions: [], findings: [...plan.findings, ...findings] };
@@ -137,6 +138,8 @@ export class CopyUpdater implements ClientUpdater {
   }
 
   async #planSecrets({ operation }: ConvergeOptions, plan: Plan): Promise<void> {
+    // A program checks its secret against etcd's keys: those of the snapshot in a restore, or else those of the
+    // running cluster. A new or stopped cluster has none to read.
     const access = createSecretAccess(
       this.#run,
       operation.restores ?? (plan.state === 'running' ? 'cluster' : undefined),
@@ -201,6 +204,7 @@ export class CopyUpdater implements ClientUpdater {
       touched.add(each.host.name);
       const bundle = { files, folders, versioned: [], backupFolder };
       await putBundle(each.transport, bundle, { privileged: true, signal: options.signal });
+      // `performAction` takes a returned text as the reason for skipping the action.
       return undefined;
     };
     // The copies are written one at a time, because several programs may share a host.
@@ -229,11 +233,12 @@ export class CopyUpdater implements ClientUpdater {
   /** Records what each copy has now, so that later runs and the health report can tell when it is outdated. */
   async #record(options: ConvergeOptions): Promise<void> {
     const { profile, state } = this.#run;
-    const [known, cas] = await Promise.all([state.read(), listClientCas(state)]);
+    const [clusterRecords, cas] = await Promise.all([state.read(), listClientCas(state)]);
     const records: InstalledClient[] = [];
     for (const { copy, user, hasSettings, isGone } of this.#inspections) {
       const { kind, host, record } = copy;
-      const pem = isGone ? undefined : findCurrentCertificate(copy, known);
+      // `isGone`: the user has removed the copy, or put another client's certificate in its place.
+      const pem = isGone ? undefined : findCurrentCertificate(copy, clusterRecords);
       const certificate = describeCertificate(pem);
       if (pem !== undefined && certificate?.fingerprint !== record?.certificate?.fingerprint) {
         // Only etcdctl's copies from `--install` record a user.

@@ -23,7 +23,8 @@ export interface CaContext {
 /** The unfinished CA rotation, if the key of its new CA is on this computer. */
 async function findOwnRotation({ profile: { profile } }: RestoreRun, { io }: CaContext) {
   const rotation = await new ClusterState(io.paths.state, profile.name).cas.rotation();
-  return rotation?.cas.client?.to.keyFile === undefined ? undefined : rotation;
+  const newClientCa = rotation?.cas.client?.to;
+  return newClientCa?.keyFile === undefined ? undefined : rotation;
 }
 
 /** @returns undefined unless the user has asked for a new CA, or an interrupted run has created one */
@@ -51,7 +52,8 @@ export async function withNewCa(
   const keepsSource =
     continuesRotation || !dependsOnOutsideCa(loaded.profile) || (keepsParent && hasOwnAuthority(loaded.profile));
   const ca = keepsSource ? undefined : await askNewCa(io, loaded.file, { caSource: 'self-signed' });
-  // `loss: 'lost'`: the old CA is unavailable, as with `--lost`.
+  // `loss: 'lost'`: the old CA is unavailable, as with `--lost`. An unfinished rotation is abandoned if the key of its
+  // new CA is not on this computer.
   const change = { ca, loss: 'lost', abandonsRotation: !continuesRotation } as const;
   const rotation = await preparePhase(io, request.profileName, change, { ...run, access: options });
   const operation: Operation = {
