@@ -20,7 +20,7 @@ export interface Place {
 
 /**
  * The sandbox (`tried`) is a practice cluster on this computer, into which a fault can be injected.
- * @returns the exit message that names this fault; none if it was announced or has been fixed
+ * @returns the exit message that names this fault; none if the user was told it from the start, or it has been fixed
  */
 export function revealFault(place: Place | undefined): string[] {
   const { fault, announced } = place?.pane?.source.tried ?? {};

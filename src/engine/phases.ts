@@ -103,7 +103,8 @@ async function makePlan({ options, planNow, members }: Run, locks?: readonly Hel
   if (memberPlan.waiting || memberPlan.unfinished || isBlocked(memberPlan)) return memberPlan;
   const plan = (await options.clients?.extendPlan(options, memberPlan, members)) ?? memberPlan;
   if (plan.actions.length > 0 || isBlocked(plan)) return plan;
-  // A changed setting that touches no file needs an action of its own. Only a replay adds one; other runs show no such change.
+  // A changed setting that touches no file needs an action of its own, which writes the record. Only a replay adds one.
+  // A plan that stays without actions changes no setting, so its list of changed settings (`changes`) is dropped.
   const isReplay = options.operation === REPLAY;
   if (isReplay && plan.nextRecord?.changesSettings) return { ...plan, actions: planRecord() };
   return { ...plan, changes: undefined };
@@ -121,12 +122,14 @@ function noteUnusedPassphrase({ newCaPassphrase, profile, emit }: ConvergeOption
 }
 
 async function confirm({ interaction, state }: ConvergeOptions, plan: Plan): Promise<boolean> {
-  if (!(await interaction.acceptPlan(plan, false))) return false;
+  const isShownAgain = false;
+  if (!(await interaction.acceptPlan(plan, isShownAgain))) return false;
   // Warnings count as accepted only if a person has read the plan, not if a flag has accepted it.
   if (interaction.readsPlans) await state.acceptedWarnings.add(plan.findings);
   return true;
 }
 
+/** @param change true if the hosts have changed since the first plan; 'continued' after preliminary steps */
 function confirmAgain(options: ConvergeOptions, plan: Plan, change: PlanChange): Promise<boolean> {
   showPlan(options, plan);
   return options.interaction.acceptPlan(plan, change);
@@ -182,7 +185,7 @@ async function apply(run: Run, firstPlan: Plan, touched: Set<string>): Promise<A
   if (actions.some(({ kind }) => kind === 'rotate-ca')) await recordApplied(options, members, plan);
   await applyPlan({ ...context, plan: { ...plan, actions } });
   await options.clients?.apply(options, plan, stamp, touched);
-  // The scripts that follow on each host can share one check of the sudo password.
+  // Tells each transport that facts will be read and the lock released, so that those scripts can share a sudo call.
   if (!plan.waiting && !plan.removal) {
     await announceReading(run.members);
     for (const transport of run.members.values()) announceRelease(transport);
@@ -213,16 +216,17 @@ async function verify({ options, members, stamp }: Run, applied: Applied): Promi
   }
   // Set while certificates from an external CA are missing, so the operation is not finished yet.
   const { waiting } = plan;
-  // Writing CSRs does not change the cluster, so there is nothing to verify.
+  // These actions only write CSRs and record CAs. etcd runs as before, so there is nothing to verify.
   if (waiting && plan.actions.every(({ kind }) => ['request', 'adopt-ca', 'rotate-ca'].includes(kind)))
     return { outcome: 'waiting', waiting };
   if (!waiting) await options.operation.beforeVerification?.(options, plan);
   // `beginsAnew`: rerunning the operation would repeat every step. Its journal entry is closed now, so that a failed
   // verification needs only a replay, the plain run that applies the profile.
   if (!waiting && options.operation.beginsAnew) await endOperations(options);
+  const readOnly = false;
   const pendingFacts = readChangedHosts(options, members);
   const pendingSummary: Promise<string[]> | string[] = isVerifiable(plan)
-    ? verifyRun(options, members, false, peerCredentials, pendingFacts)
+    ? verifyRun(options, members, readOnly, peerCredentials, pendingFacts)
     : [];
   const [summary, factsAfterRun] = await Promise.all([pendingSummary, pendingFacts]);
   if (isVerifiable(plan)) {
@@ -255,7 +259,8 @@ async function verifyUnchanged({ options, members, stamp }: Run, plan: Plan): Pr
   await options.operation.beforeVerification?.(options, plan);
   const headline = typeof unchangedHeadline === 'string' ? unchangedHeadline : unchangedHeadline(plan);
   const summary = plan.removal ? [] : [headline];
-  if (!plan.removal && isVerifiable(plan)) summary.push(...(await verifyRun(options, members, true)));
+  const readOnly = true;
+  if (!plan.removal && isVerifiable(plan)) summary.push(...(await verifyRun(options, members, readOnly)));
   // Of the runs without actions, only a replay clears a warning about differing data. Otherwise a scheduled renewal
   // could clear it before the user has seen it.
   if (dataWarnings.length === 0 || options.operation === REPLAY) await settleEarlierRestart(options, plan);
@@ -287,8 +292,9 @@ async function adviseClients(
   formerUrls: readonly string[],
 ): Promise<string[]> {
   if (formerUrls.length === 0) return [];
-  // The URL of a member that was down when the cluster was adopted is unknown, not new.
   const urls = listMembers(profile).map(({ clientUrl }) => clientUrl);
+  // Unless the operation gives the former URLs, they are those of adopted members. Then an additional URL is no reason
+  // for advice: it may be that of a member that was down when the cluster was adopted.
   if (operation.formerUrls === undefined && formerUrls.every((url) => urls.includes(url))) return [];
   const { listClientAdvice } = await import('./client-settings.ts');
   const { credentials } = await requireMemberAccess(profile, state);

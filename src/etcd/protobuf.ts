@@ -4,7 +4,11 @@ type Value = string | Buffer | bigint | boolean | undefined;
 
 /** Wire types. */
 const VARINT = 0;
+const FIXED_64 = 1;
 const BYTES = 2;
+const FIXED_32 = 5;
+
+/** A varint has 7 bits in each byte, so 64 bits take 10 bytes. */
 const MAX_VARINT_BYTES = 10;
 
 /**
@@ -133,7 +137,7 @@ export class Message {
 
 /** Bytes of the wire types with a fixed width, which fields of later versions may have. */
 function getWidth(wireType: number): number {
-  if (wireType === 1) return 8;
-  if (wireType === 5) return 4;
+  if (wireType === FIXED_64) return 8;
+  if (wireType === FIXED_32) return 4;
   throw new RangeError(`wire type ${wireType}`);
 }

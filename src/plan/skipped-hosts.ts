@@ -23,7 +23,8 @@ export const HOST_SKIPPED = 'host-skipped';
  * nothing useful can be done without the missing ones.
  */
 export function withoutAbsentHosts(input: PlanInput): PlanInput {
-  if (!canSkipHosts(input) || input.embedded) return input;
+  const isSandbox = input.embedded !== undefined;
+  if (!canSkipHosts(input) || isSandbox) return input;
   const cluster = buildClusterView(input);
   const skipped = input.profile.hosts.flatMap(({ name }) => describeAbsence(cluster, name) ?? []);
   const names = skipped.flatMap(({ hosts }) => hosts);
@@ -40,10 +41,12 @@ export function withoutAbsentHosts(input: PlanInput): PlanInput {
 function canSkip(cluster: ClusterView, skipped: readonly string[]): boolean {
   const { input, state } = cluster;
   const remainingHosts = cluster.hosts.filter(({ name }) => !skipped.includes(name));
+  // `checkMovedHosts` finds hosts that have swapped addresses. Those are not absent: their addresses need correcting.
   if (state === 'new' || remainingHosts.length === 0 || flattenFindings(checkMovedHosts(cluster)).length > 0)
     return false;
   // No host is skipped if the run converts adopted members (`former`) or changes peer URLs: a member that is left with
-  // its original setup or its old URLs may be unable to rejoin.
+  // its original setup or its old URLs may be unable to rejoin. The exception for adopted members is a CA that is
+  // replaced in one step (`atOnce`): its key was stolen or it has expired, so the run cannot wait.
   const convertsAdopted = remainingHosts.some(({ former }) => former !== undefined) && !input.state.rotation?.atOnce;
   if (convertsAdopted || input.allowed.peerUrls !== undefined) return false;
   if (hasQuorum(input, remainingHosts.length, skipped)) return true;
@@ -85,6 +88,7 @@ function describeUnreachable(cluster: ClusterView, name: string): Absence | unde
   // The host was not tried, because a thief may have it. `next` already says what to do.
   if (failure.isWithheld) return { what, why, remedy: failure.next };
   const update = [t`When ${name} can be reached again, bring it up to date:`, formatCatchUp(cluster)];
+  // A host is silent if neither SSH nor its member responds. Only then may it have moved, or be gone for good.
   if (!listSilentHosts(cluster).includes(name)) return { what, why, remedy: [...failure.next, ...update] };
   return {
     what,
@@ -137,8 +141,9 @@ function describeUnusable(cluster: ClusterView, name: string): Absence | undefin
   const [obstacle] = flattenFindings([checkPrivileges(clusterOfOneHost), missingDisk]);
   if (obstacle !== undefined) return obstacle;
   if (listLostMembers(clusterOfOneHost).length === 0) return undefined;
+  const { isOurs: hasClusterFiles } = view;
   return {
-    what: `${describeProblem({ problem: view.isOurs ? 'data-lost' : 'reinstalled', hosts: [name] })}.`,
+    what: `${describeProblem({ problem: hasClusterFiles ? 'data-lost' : 'reinstalled', hosts: [name] })}.`,
     why: t`It must rejoin as a new member, which requires quorum.`,
     remedy: [t`Once the other members serve requests, replace it:`, formatReplacement(cluster, name)],
   };

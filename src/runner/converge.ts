@@ -60,15 +60,18 @@ export async function convergeOverSsh(
   const { interaction, signal } = run;
   const wantedProfile = request.profile.profile;
   const state = new ClusterState(io.paths.state, wantedProfile.name);
+  // If an earlier run has begun the operation, `open` returns what is left of it.
   const operation = (await request.operation?.open?.(state)) ?? request.operation ?? REPLAY;
   const jobs = (await io.features?.loadJobs()) ?? [];
   const connect = buildConnectOptions(io, interaction, signal, access, request);
   const prepare = (profile: Profile) => prepareProfile(profile, { io, request, run, state, operation, jobs, connect });
   const acceptPlan: Interaction['acceptPlan'] = async (plan, changed) => {
     const isAccepted = await interaction.acceptPlan(plan, changed);
+    // Remembers a host that the user has reported stolen, so that later runs do not contact it.
     if (isAccepted) await recordWithheld(io, state, request.profile, operation.allowed.joining);
     return isAccepted;
   };
+  const isGivenByPath = !request.profile.stored;
   const options: Omit<ConvergeOptions, 'interaction'> = {
     ...request,
     ...run,
@@ -78,15 +81,16 @@ export async function convergeOverSsh(
     // The versions of the profile that the engine compares, to tell pending edits from changes made on other computers.
     history: {
       wantedProfile,
-      savedProfile: request.profile.stored && !request.undoNewer ? await readSaved(io, request) : undefined,
+      savedProfile: !isGivenByPath && !request.undoNewer ? await readSaved(io, request) : undefined,
       ownEdit: request.edit?.apply,
       owns: operation.owns,
-      bypassedProfile: request.profile.stored ? undefined : await findSaved(io, wantedProfile.name),
+      bypassedProfile: isGivenByPath ? await findSaved(io, wantedProfile.name) : undefined,
       seenRecord: await readLastApplied(state),
       firstSetup: await readFirstSettings(state),
       version: io.version,
     },
     dryRun: request.dryRun ?? false,
+    // Neither an own edit nor the revocation of a certificate is saved before the plan is accepted.
     isUnsaved: request.edit !== undefined || state.revocation !== undefined,
     takeOver: request.takeOver ?? [],
     state,
@@ -116,6 +120,7 @@ interface Context extends Required<Pick<ConvergeOptions, 'state' | 'operation' |
 async function prepareProfile(wanted: Profile, context: Context): Promise<ProfileOptions> {
   const { io, request, state, operation, jobs, connect } = context;
   const { interaction, emit, signal } = context.run;
+  // During a CA rotation, the profile already names the new CA, but the old one signs until all members trust both.
   const profile = withSigningCa(wanted, await state.cas.rotation());
   const clientAccess = { io: { ...io, signal }, profile, profileName: request.profileName, state, connect };
   const clients = await io.features?.createClientUpdater(clientAccess, operation);
@@ -162,6 +167,7 @@ async function connectHosts(profile: Profile, tried: readonly string[], context:
   const { request, state, operation, connect, run } = context;
   const { openTransports } = await import('../hosts/connect.ts');
   const { joining } = operation.allowed;
+  // In a move to new addresses, `profile` has the new ones, and the profile's file still has the old ones.
   const hostsBeforeMove = isMove(operation) ? request.profile.file.hosts : undefined;
   let members = withLastSeen(profile.hosts, await state.read(), hostsBeforeMove);
   // A "withheld" host is not contacted, because a thief may have it. Its replacement is another machine, which must not

@@ -2,6 +2,9 @@
  * The doctor's guide to a failing client: which program, on which host, with which settings. Each function returns a
  * `GuideStep` (see `steps.ts`), which the screens and the plain menus both show.
  * Scripts that pipe their answers into the plain menu have no `memory`, and keep a fixed set of questions.
+ *
+ * In the `GuideContext`, `ssh` is the login of the client's host, and `host` is the same host with its saved address
+ * and login. `pasted` is the report on the user's error, and `checked` the step that shows the check of the cluster.
  */
 
 import { asWizardError } from '../../../src/base/errors.ts';
@@ -119,6 +122,7 @@ function listClients(services: DoctorServices, context: GuideContext, found: Fou
     detail,
     next: () => testClient(services, context, source),
   });
+  // The check of the cluster has also found clients on the members' hosts.
   const clientsOnOtherHosts = (checked?.report.inspection?.clients ?? [])
     .filter(({ login }) => ssh === undefined || !isSameHost(login, ssh))
     .map(({ login, file, ...program }) => ({ ...program, detail: file, source: { file, ssh: login } }));
@@ -154,6 +158,7 @@ function listClients(services: DoctorServices, context: GuideContext, found: Fou
   const onItsHost = {
     label,
     detail: t`test them from their host`,
+    // An unknown program gets an id that matches none of the clients that are found.
     next: follow(program ?? { id: '', name: t`the client` }),
   };
   return [...retestChoices, ssh === undefined ? onItsHost : asPasted, ...matchingClients, ...listFoundClients(false)];
@@ -235,7 +240,8 @@ function chooseWatch(services: DoctorServices, context: GuideContext, saved: rea
   const { profile, memory, pasted } = context;
   if (profile !== undefined) return watch(services, context, { profile });
   // The logins of the cluster that the user typed earlier, unless the pasted error names other hosts.
-  const ssh = memory?.recallCluster(pasted?.inspectable)?.ssh.trim();
+  const clusterInError = pasted?.inspectable;
+  const ssh = memory?.recallCluster(clusterInError)?.ssh.trim();
   if (!ssh) return askCluster(services, context, saved);
   return watch(services, context, { ssh }, (reason) => askCluster(services, context, saved, reason));
 }
@@ -318,6 +324,7 @@ function watch(
 /** @param login the host of the rejected client, if the logs show it */
 function testRejected(services: DoctorServices, context: GuideContext, login = ''): GuideStep {
   const { tested, memory, pasted } = context;
+  // `ssh` is an object for a host whose address is known, and else a typed login or absent.
   const address = typeof tested?.ssh === 'object' ? tested.ssh.address : undefined;
   // Also true if the logs show no host.
   const isOnHost = listLoginHosts(login).every((host) => host === address);

@@ -60,6 +60,7 @@ export async function inspectLogin(
       if (role === undefined)
         return { checks: [t`Cannot read role ${cleanLine(path)}: any problems will show up only when it signs.`] };
       roles.set(path, role);
+      // A max_ttl of 0 leaves the limit to the mount.
       const maxLease = role.number('max_ttl') || (await readMaxLease(session, role.mount));
       const { namespace } = session.client;
       const { version } = await readHealth(session.client);

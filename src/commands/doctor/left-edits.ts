@@ -59,10 +59,12 @@ export function describeLeftEdits(inspection: ClientInspection): LeftEdits | und
 }
 
 function explainLeftEdits({ test, fixes, isEditable }: ClientFixes): ReportSection {
+  // The doctor could edit this file, but a fix's `warnings` give a reason not to, such as its effect on other settings.
   if (isEditable && fixes.some(({ warnings }) => warnings?.length))
     return head('warn', t`The doctor leaves this edit to you.`);
+  const areSettingsPasted = test.file === undefined;
   return text(
-    test.file === undefined
+    areSettingsPasted
       ? t`Pasted settings cannot be edited, so the rest is left to you.`
       : t`The doctor does not edit source code, or settings that it cannot place, so the rest is left to you.`,
   );
@@ -93,6 +95,7 @@ function listEdits(fixes: readonly ClientFix[]): Edit[] {
   );
   // An edit without `old` inserts a line. That shifts the later line numbers, so edits cannot be matched by line.
   if (editsByFix.flat().some(({ old }) => old === undefined)) return editsByFix.flat();
+  // A later edit stands for an earlier one only if it shows the whole new line (`result`), and is no removal ('').
   const replaces = (later: Edit, edit: Edit) =>
     later.result !== undefined && later.text !== '' && later.file === edit.file && later.line === edit.line;
   return editsByFix.flatMap((edits, index) => {
@@ -136,7 +139,10 @@ export function reportUnwritten({ config }: ClientTest, change: ClientChange): R
   return [text(request), ...values.map((value) => ({ ...verbatim(cleanLine(value)), item: '-' }))];
 }
 
-/** Says who owns the key if nothing shows which account runs the program. */
+/**
+ * Says who owns the new key if nothing shows which account runs the program.
+ * `place` is where the client's new files go. The basis `named` means that settings, unit or process show the account.
+ */
 export function describeKeyOwner({ config, account, place }: ClientTest): ReportSection[] {
   const isInUsersHome = place.home !== undefined;
   if (!config.program.isGuessed || account.basis === 'named' || isInUsersHome) return [];

@@ -53,11 +53,13 @@ function replaceFile(test: ClientTest, probe: Probe, role: ClientFileRole): Reme
   return { words: t`Put the key from ${key.path} into ${certificate?.path}, replacing any existing key.` };
 }
 
+/** A file's `denied` names what keeps the client's account out. `unreadable` says why the doctor could not read it. */
 const findUnreadable: FileCheck = (test, probe, role, file) => {
   const { name } = test.config.program;
   if (!file.exists) {
     // If none of the files exists on this computer, the client probably runs on another host.
-    const isElsewhere = test.host === undefined && Object.values(test.files).every(({ exists }) => !exists);
+    const isTestedHere = test.host === undefined;
+    const isElsewhere = isTestedHere && Object.values(test.files).every(({ exists }) => !exists);
     const isInAssumedFolder = test.workingFolder === undefined && isRelative(test.config[role]);
     const advice = t`If ${name} runs on another host, add --ssh USER@HOST. Otherwise correct the path.`;
     return {
@@ -73,6 +75,7 @@ const findUnreadable: FileCheck = (test, probe, role, file) => {
       id: 'file-unreadable',
       title: t`${name} cannot read its ${ROLE_NAMES[role]}`,
       fact: t`It runs as ${test.account.name}, which cannot access ${file.denied}.`,
+      // The account is uncertain if only a running process shows it, because any account could have started that.
       certainty: test.account.isAssumed || test.account.basis === 'process' ? 'likely' : 'proved',
       fix: provideAccess(test, probe, role, file),
     };
@@ -124,13 +127,15 @@ function findAlternativeToAccess(
   file: ClientFileEvidence,
 ): Remedy | undefined {
   const { account, files, sudoEdits } = test;
-  // `unreadable`: the doctor itself cannot read the file, so it cannot tell whose it is.
+  // The doctor itself cannot read the file, so it cannot tell whose it is.
   if (file.unreadable !== undefined) return { words: t`Run this check as root.` };
+  // `sudoEdits` is set for a pasted command that can be run with sudo. It is empty if no edit can add the word.
   if (sudoEdits !== undefined && account.basis === 'login')
     return {
       words: t`Run it with sudo instead of as ${account.name}.`,
       ...(sudoEdits.length > 0 && { edits: sudoEdits }),
     };
+  // Such a key cannot be compared with the certificate. `unread`: its host has no openssl.
   if (file.key?.unread || file.key?.encrypted)
     return { words: t`If this is the client’s own key, let ${account.name} read it.` };
   const isOwnKey = file.key?.publicKey === files.certificate?.certificates[0]?.publicKey;
@@ -195,7 +200,8 @@ const findWrongContent: FileCheck = (test, probe, role, file) => {
   const title = t`${name}’s ${ROLE_NAMES[role]} cannot be parsed`;
   const id = role === 'ca' ? 'ca-file-empty' : 'certificate-not-pem';
   if (file.form !== 'der') return fail(id, title);
-  const converted = convertFile(test, role, '', [role === 'key' ? 'pkey' : 'x509', '-inform', 'der']);
+  const nameSuffix = '';
+  const converted = convertFile(test, role, nameSuffix, [role === 'key' ? 'pkey' : 'x509', '-inform', 'der']);
   return fail(id, title, { words: t`Convert it to PEM.`, ...converted }, t`${file.path} is binary (DER), not PEM.`);
 };
 
@@ -222,6 +228,7 @@ function findUnusableKey(test: ClientTest, probe: Probe, { key, path }: ClientFi
 
 /** The role of the file that the CA setting names, if that file completes the client's pair. */
 function findRoleOfCaFile({ config, files }: ClientTest, ca: ClientFileEvidence): 'certificate' | 'key' | undefined {
+  // Without a key setting, the key would be in the same file as the certificate.
   if (isPair(ca, config.key ? files.key : ca)) return 'certificate';
   return isPair(files.certificate, ca) ? 'key' : undefined;
 }
@@ -255,6 +262,7 @@ export const checkKey: ClientCheck = (test, probe) => {
   const { config } = test;
   const { name } = config.program;
   if (!usesFiles(test, probe) || (certificate ?? key) === undefined) return 'irrelevant';
+  // The key is set in a way that the doctor cannot check, such as inline or inside a container.
   if (isUnread(config, 'key')) return 'skipped';
   if (certificate === undefined || key === undefined)
     return {

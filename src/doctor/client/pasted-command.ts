@@ -9,6 +9,7 @@ import { isFreeOfSecrets } from './apply-edits.ts';
 const MAX_SEARCHED = 100_000;
 /**
  * An etcdctl command at the start of a line or after a shell prompt, with sudo, variables and its continuation lines.
+ * For example, all after "$ " in `pi@pi1:~$ sudo ETCDCTL_API=3 /usr/bin/etcdctl member list`.
  */
 const ETCDCTL_COMMAND =
   /(?:^|[$#%] )((?:sudo |[A-Z_]+=\S* )*(?:[\w./-]*\/)?etcdctl (?:-|(?:member|endpoint|get|put|del|snapshot|alarm)\b)(?:.*\\\n)*.*)/m;
@@ -24,7 +25,7 @@ const TOOL_COMMAND = /(?:^ *|[$#%] )((?:sudo |[A-Z_]+=\S* )*(?:[\w./-]*\/)?(?:et
 
 function splitAtCommand(text: string) {
   const [before, command, ...rest] = text.split(TOOL_COMMAND);
-  // With a second command, it is not known which one is meant.
+  // `rest` has more than the text after the command if there is a second command. Then it is unknown which is meant.
   return command === undefined || rest.length > 1 ? undefined : { before, command, after: rest[0]?.trimEnd() };
 }
 
@@ -55,6 +56,7 @@ const INTERPRETER = /^(?:python[\d.]*|node(?:js)?|tsx|(?:ba|da|a|z)?sh|ruby|perl
 /** @returns a line like `python app.py` that begins a pasted text, or follows a shell prompt in it */
 export function findScriptCommand(text: string): string | undefined {
   const lines = text.slice(0, MAX_SEARCHED).trim().split('\n');
+  // A prompt is up to 200 characters followed by "$ ", "# " or "% ".
   const typed = lines.flatMap((line, index) => /^.{0,200}?[$#%] (.+)/.exec(line)?.[1] ?? (index === 0 ? line : []));
   // Without a file extension, "node is not ready" would count.
   return typed.find((line) => /\.\w+$/.test(findScript(line)?.file ?? ''))?.trim();

@@ -43,6 +43,7 @@ export async function startOrGoBack(
     await start(actions);
   } catch (thrown) {
     const error = asWizardError(thrown);
+    // The plan of a new cluster has no fallbacks, because there are no previous settings.
     const { fallbacks } = context.plan;
     if (fallbacks === undefined || !FAILED_STARTS.includes(error.code)) throw error;
     const failedStarts = await listFailed(context, actions);

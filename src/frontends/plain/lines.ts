@@ -143,6 +143,7 @@ export class LineSource {
       };
       reader.on('line', (line) => {
         lines.push(removePasteMarks(line));
+        // `closeAnd` has moved `lines` into the buffer by then. The first one is the answer, and the others stay there.
         finishOnce(() => resolve(this.#bufferedLines.shift() ?? ''));
       });
       reader.on('SIGINT', onAbort);

@@ -1,7 +1,7 @@
 ## `resolve_mount INNER`: sets `place` to the host's path for a path inside a container. Links are resolved within the
 ## container, so that they cannot lead to files of the host that are not mounted into it.
 ## The caller sets `mounts`, with lines of `INSIDE<tab>OUTSIDE`, longest first, and `roots`, the layers of the
-## container's root folder, uppermost first.
+## container's root folder, uppermost first. `NL` and `TAB` come from shell-helpers.sh.
 ##
 ## `outside INNER` does the mapping alone, without following links.
 
@@ -25,6 +25,7 @@ resolve_mount() {
     case $rest in */*) rest=/${rest#*/} ;; *) rest= ;; esac
     case $part in '' | .) continue ;; ..) inner=${inner%/*}; continue ;; esac
     outside "$inner/$part"
+    ## Linux also follows at most 40 links. The limit ends a loop of links.
     if [ -h "$place" ] && [ $links -lt 40 ]; then
       links=$((links + 1)) to=$(readlink "$place")
       case $to in /*) inner= ;; esac

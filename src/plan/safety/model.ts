@@ -42,6 +42,7 @@ export function buildModel(cluster: ClusterView): ModelMember[] {
   return [
     ...hosts.map((view, index) => describeHost(cluster, view, listedEntries[index])),
     ...members.filter((each) => !listedEntries.includes(each)).map(describeOther),
+    // `input.observed` omits the member that this run removes, but that member counts until its removal.
     ...(leaving ? [describeOther(leaving)] : []),
   ];
 }
@@ -86,7 +87,8 @@ function getChange(member: ModelMember, action: Action): Partial<ModelMember> {
     case 'stop-foreign':
       // This kind of action also stops the cluster's own member; only the id tells.
       return action.id.startsWith('stop-member:') ? STOPPED : {};
-    // Changes the old addresses that a host keeps while the members move to new ones.
+    // Changes the old addresses that a host keeps while the members move to new ones. With `stops`, the member is
+    // stopped first, because it cannot shut down cleanly without its address.
     case 'old-address':
       return action.stops ? STOPPED : assumeRepaired(member);
     // A fix that the doctor has planned.
@@ -110,18 +112,20 @@ function getChange(member: ModelMember, action: Action): Partial<ModelMember> {
 /**
  * Assumes that a fix brings a member up. The plan does not know why the member is down, and its service manager keeps
  * restarting it. If the fix does not help, the engine's own quorum check stops the run.
+ * This holds only for a member that has run before (`hasStarted`): its host has the cluster's files and etcd's WAL.
  */
 const assumeRepaired = ({ isUp, view }: ModelMember): Partial<ModelMember> => ({
   isUp: isUp || view?.hasStarted === true,
 });
 
-function writeFiles(member: ModelMember, { files, leaves }: ActionOf<'files'>): Partial<ModelMember> {
+function writeFiles(member: ModelMember, { files, leaves: newCertificates }: ActionOf<'files'>): Partial<ModelMember> {
   const { view } = member;
   const writesConfiguration = view !== undefined && files.some(({ path }) => path === view.layout.confFile);
+  // Every other kind of content is a certificate, a key, a CA file or a revocation list.
   const writesTlsFiles = files.some(({ content }) => content.kind !== 'text');
   return {
-    server: leaves.find(({ role }) => role === 'server') ?? member.server,
-    peer: leaves.find(({ role }) => role === 'peer') ?? member.peer,
+    server: newCertificates.find(({ role }) => role === 'server') ?? member.server,
+    peer: newCertificates.find(({ role }) => role === 'peer') ?? member.peer,
     ...(writesConfiguration && { nextEndpoints: listUrlHosts([view.member.clientUrl]) }),
     ...(writesTlsFiles && assumeRepaired(member)),
   };

@@ -42,6 +42,7 @@ export const CLUSTER_FAULTS: FaultTable = {
   'cluster-id-mismatch:list': {
     description: t`m3 bootstrapped with a different port for m2 in its member list.`,
     isNewCluster: true,
+    // The number before ",m3=" is m2's port.
     settings: ({ initialCluster }) => ({ 'initial-cluster': initialCluster.replace(/\d+(?=,m3=)/, '9') }),
   },
   'name-not-in-initial-cluster:blank': {

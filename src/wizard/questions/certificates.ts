@@ -17,6 +17,7 @@ declare module '../types.ts' {
   interface Answers {
     /**
      * usual: the defaults. own: ask for each setting. renewed: the defaults, and a timer on this computer renews them.
+     * The timer is not part of the profile, so `fromProfile` never returns 'renewed'.
      */
     certificates?: 'usual' | 'own' | 'renewed';
     keyAlgorithm?: KeyAlgorithm;
@@ -193,6 +194,7 @@ export const CERTIFICATES: readonly QuestionEntry[] = [
     validate: validateNames,
     parse: (text) => ({ sanTable: splitNames(text) }),
     toProfile: (answers) => ({ certificates: { extraSans: listExtraSans(answers) } }),
+    // With custom certificates, the previous question has already read the profile's names.
     fromProfile: ({ certificates: { extraSans = [] } = {} }, answers) =>
       isCustomized(answers) || extraSans.length === 0 ? {} : { sanTable: [...extraSans] },
   },

@@ -160,6 +160,7 @@ export const VAULT: readonly QuestionEntry[] = [
       { value: 'ready', label: t`ready`, detail: t`The mount, roles and logins exist.` },
       { value: 'prepare', label: t`needs setup`, detail: t`The wizard sets it up before the first run.` },
     ],
+    // A mount that the wizard creates signs only for this cluster, so `vaultUse` is not asked.
     toProfile: (answers) => (needsSetup(answers) ? { ca: { dedicated: true } } : {}),
     fromProfile: () => ({ vaultReady: 'ready' }),
   },
@@ -271,6 +272,7 @@ export const VAULT: readonly QuestionEntry[] = [
       { value: 'own', label: t`other names`, detail: t`Specify the server, peer and client roles.` },
     ],
     toProfile: ({ vaultRoles }) => {
+      // With 'own', the answers to the next three questions overwrite these roles.
       const role = vaultRoles === 'one' ? SHARED_ROLE : ROLE_PER_HOST;
       return { ca: { vault: { roles: { server: role, peer: role, client: role } } } };
     },
@@ -311,6 +313,7 @@ export const VAULT: readonly QuestionEntry[] = [
         detail: t`Only etcd’s roles may allow that name.`,
       },
     ],
+    // For 'named', the questions in allowed.ts ask for the names.
     toProfile: ({ vaultUse }) => (vaultUse === 'dedicated' ? { ca: { dedicated: true } } : {}),
     fromProfile: ({ ca = {} }) => ({ vaultUse: readCaUse(ca) }),
   },

@@ -19,6 +19,8 @@ const done = (seen?: string): StepState => ({ state: 'done', seen, ...NO_CHANGE 
 const stop = (seen: string): StepState => ({ state: 'stop', seen, ...NO_CHANGE });
 
 /**
+ * @param vaultData Vault's answers to the step's `readRequests`, by their names. `object` is the policy, role or login
+ * itself, and undefined if that does not exist. The answer to a LIST request has its entries in `keys`
  * @param ca the certificate of the mount's CA
  * @param now epoch milliseconds
  */
@@ -142,6 +144,7 @@ function evaluateLogin(step: Extract<PrepareStep, { kind: 'identity' }>, vaultDa
     }
   }
   if (differences.length > 0) return createDifferentState(differences, commands, requests);
+  // Nobody can log in with an AppRole that has no secret ID. Creating it again gives it one.
   return step.type === 'approle' && !hasSecret(vaultData) ? MISSING : done();
 }
 

@@ -63,6 +63,7 @@ const LIBRARY_PATTERNS = withDefaults({ on: 'text', blames: 'nobody' }, [
       step: t`Install etcdctl from the etcd release archive or the etcd-client package on Debian and Ubuntu. Or run it in the etcd container.`,
     },
   },
+  // The excluded commands are those of API v2, which etcdctl-api-version.ts reports.
   {
     match:
       /unknown command "(?!(?:cluster-health|ls|mk|mkdir|rm|rmdir|set|setdir|update|exec-watch|import|backup)")[\w-]+" for "etcdctl"/,
@@ -103,6 +104,7 @@ const ENDED_WATCH: Pattern = {
  * host.
  */
 const detectMissingEndpoint: Check = ({ source, members, dials }) => {
+  // Only for a cluster without a profile does the user give the endpoints.
   if (source !== 'endpoints') return [];
   if (members.length === 0 && dials.length === 0)
     return { hosts: [CLIENT], text: t`There is no endpoint to connect to.`, values: { step: NAME_ENDPOINTS } };
@@ -166,11 +168,13 @@ const detectGatewayRequest: Check = inPastedText(({ lines }) => {
 
 /** CoreDNS looks a record up through API v3, under a key with the name's labels in reverse order. */
 const detectMisplacedRecord: Check = inPastedText(({ lines }) => {
-  const { written = [], name, path = '' } = readDnsRecords(lines) ?? {};
-  const [first] = written.filter(({ version }) => version === 3);
+  // `name` is the DNS name that was not found. `path` is the key prefix of CoreDNS's records, such as /skydns.
+  const { written: pastedWrites = [], name, path = '' } = readDnsRecords(lines) ?? {};
+  const [first] = pastedWrites.filter(({ version }) => version === 3);
   if (first === undefined || name === undefined) return [];
   const key = toRecordKey(path, name);
-  if (written.some((each) => `${each.key}/`.startsWith(`${key}/`))) return [];
+  const isWrittenAtOrBelowKey = pastedWrites.some((each) => `${each.key}/`.startsWith(`${key}/`));
+  if (isWrittenAtOrBelowKey) return [];
   return {
     title: t`CoreDNS looks up {name} under a different key: {key}`,
     text: quoteLine(first.line),

@@ -51,7 +51,7 @@ export const initialClusterMismatch: Cause = {
       certainty: 'proved',
       summary: t`The --initial-cluster of HOST repeats a name or URL.`,
     },
-    // The default URL in this error shows that the setting is missing.
+    // The default URL in this error shows that the setting is missing. 7001 is the peer port of old releases.
     {
       match: /-(?<flag>initial-(?:advertise-peer-urls|cluster))[= ]\[?(?:\w+=)?http:\/\/localhost:(?:2380|7001)/,
       on: 'text',

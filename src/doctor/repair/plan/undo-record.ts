@@ -15,7 +15,7 @@ export const PROGRAM = 'the client';
 
 const texts = z.array(z.string());
 
-/** One host's changes between two restarts. It is the saved form of `HostUndo` in task.ts. */
+/** One host's changes between two restarts. It is the saved form of `HostUndo`; task.ts explains the fields. */
 const stage = z.object({
   id: z.string(),
   /** The label of the host's connection. A member's name may differ between two diagnoses. */
@@ -42,7 +42,9 @@ const formerMember = z.object({
 /** The repaired client of `doctor --client`. Version numbers below are those of etcd-wizard. */
 const program = z.object({
   title: z.string(),
+  /** The login of its host; '' for this computer. */
   ssh: z.string(),
+  /** The paths of its undo scripts there, latest first. */
   scripts: texts,
   /** The command that makes the client load its files. */
   restart: z.string().optional(),
@@ -65,6 +67,7 @@ export const repairRecordSchema = z.object({
     cert: z.string(),
     key: z.string(),
     ssh: texts,
+    /** The three files above were optional, and not under test. */
     isGuided: z.boolean(),
     /** Selects the cluster on a host that runs several. */
     instance: z.string().optional(),
@@ -72,17 +75,19 @@ export const repairRecordSchema = z.object({
   members: z.array(formerMember),
   /** Until when the members can rejoin with their previous files, in epoch milliseconds. Absent if one could not even before the repair. */
   rejoinsUntil: z.number().optional(),
-  /** Latest first, as are the files of this computer. */
+  /** Latest first. */
   stages: z.array(stage),
+  /** The files that the repair wrote on this computer, latest first. */
   files: z.array(
     z.object({
       path: z.string(),
       backup: z.string(),
+      /** The file's hash after its step has succeeded. With it, an undo notices later changes. */
       sha256: z.string().optional(),
+      /** The repair created the file, so an undo moves it to `backup`. */
       isNew: z.literal(true).optional(),
     }),
   ),
-  /** The failing client of `doctor --client`: its host's login ('' for this computer), and its undo scripts there, latest first. */
   program: program.optional(),
   /** The members' new keys, as "pi2:/path". Absent up to 1.5.0. */
   newKeys: texts.optional(),
@@ -96,7 +101,10 @@ export const repairRecordSchema = z.object({
 export type RepairRecord = z.infer<typeof repairRecordSchema>;
 export type Stage = z.infer<typeof stage>;
 
-/** Whether a saved entry is about this member. The login identifies a member, unless several share their host. */
+/**
+ * Whether a saved entry is about this member. The login identifies a member, unless several share their host.
+ * In the evidence, `host` is the SSH login. In a saved entry, `host` is the member's name.
+ */
 export const isRecordOf = (member: MemberEvidence, { login, host }: { login: string; host?: string | undefined }) =>
   member.host === login && (!member.sharesHost || host === undefined || member.name === host);
 
@@ -118,6 +126,7 @@ export interface UndoState {
 
 /** @param repair the first round of the repair, whose evidence shows the state that an undo returns to */
 export function startRecord({ cluster, changes }: Repair, target: RepairRecord['target']): RepairRecord {
+  // `changes` may have an entry for this computer's own files, under the name `CLIENT`.
   const members = changes.filter(({ member }) => member.name !== CLIENT);
   return {
     format: 1,
@@ -145,6 +154,7 @@ export function listGrants({ cluster: { evidence, now }, program: change }: Repa
   const issued = (change?.installations ?? []).flatMap(({ issuance }) => {
     if (!issuance?.isNewKey) return [];
     return {
+      // Drops the first slash of openssl's form, "/CN=app".
       subject: issuance.subject.slice(1),
       expires: new Date(now + issuance.days * DAY_MS).toISOString().slice(0, 10),
     };
