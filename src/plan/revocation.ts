@@ -135,7 +135,8 @@ export function planRevocationList(cluster: ClusterView, { layout, facts }: Host
   // Only a binary (DER) file has `base64`. A list in PEM is always rewritten, since etcd 3.6 does not accept it.
   const serialsOnHost = file?.base64 === undefined ? undefined : readList(file)?.serials;
   const missing = revoked.filter(({ serial }) => !serialsOnHost?.includes(serial));
-  const change = { path, content: { kind: 'revocations' as const, revoked }, ...layout.conf };
+  const { conf: ownerAndMode } = layout;
+  const change = { path, content: { kind: 'revocations' as const, revoked }, ...ownerAndMode };
   if (file === undefined) return [{ ...change, change: 'create' }];
   if (missing.length === 0 && serialsOnHost?.length === revoked.length) return [];
   const reason =

@@ -20,9 +20,11 @@ export function openSettings(file: ProfileFile): WizardDraft {
   const { answers: fromProfile } = buildAnswers(file);
   // A profile without `validityDays` keeps its shorter default, instead of the one for new self-signed clusters.
   const keepsValidity = fromProfile.caSource === 'self-signed' && file.certificates?.validityDays === undefined;
+  // `readFoundCa` presents a CA that the profile takes from one of its hosts as if the wizard had just found it.
   const known = { ...fromProfile, ...readFoundCa(file, fromProfile), ...(keepsValidity && { keepsValidity }) };
   const given = Object.fromEntries(Object.entries(known).filter(([, value]) => value !== undefined)) as Answers;
-  const answers = addDefaults(given, (question, now) => !(question.id in given) && question.when(now));
+  // A question gets its default if the profile does not answer it, and the wizard would ask it.
+  const answers = addDefaults(given, (question, soFar) => !(question.id in given) && question.when(soFar));
   return { version: 1, answers, answered: QUESTIONS.map(({ id }) => id), typed: {}, current: 'review' };
 }
 

@@ -21,20 +21,26 @@ import { type ClientRepairResult, repairClient } from './repair-client.ts';
 import { explainIdentity } from './repair-notes.ts';
 import { printReport } from './report.ts';
 
-/** @returns 0 if the client works afterward with the settings that it has, otherwise 5; 1 if it works, but a step failed */
+/**
+ * @param given the command line's options
+ * @param before the inspection that preceded the repair
+ * @returns 0 if the client works afterward with the settings that it has, otherwise 5; 1 if it works, but a step failed
+ */
 export async function fixClient(
   io: CommandIo,
-  source: ClientTarget,
+  givenTarget: ClientTarget,
   given: DoctorOptions,
   options: InspectOptions,
   before: ClientInspection,
 ): Promise<number> {
-  const target = { ...source, ...before.target };
+  const target = { ...givenTarget, ...before.target };
   const repair = chooseClientRepair(before);
   const unchangedResult = { outcome: 'nothing', before, after: before, undoId: undefined, isResolved: false } as const;
+  // `edit`: only the user can change the settings, and `printResult` shows how.
   if (repair.kind === 'edit') return printResult(io, { ...unchangedResult, notes: [] });
   if (repair.kind === 'none') {
-    if (io.flags.json && before.preview !== undefined)
+    const hasFailedCheck = before.preview !== undefined;
+    if (io.flags.json && hasFailedCheck)
       return printResult(io, { ...unchangedResult, notes: [text(t`No automatic fix is available.`)] });
     const code = await printReport(io, before);
     if (code !== EXIT.ok) io.err(t`No automatic fix is available.`);
@@ -55,6 +61,7 @@ export async function fixClient(
     if (!isAgreed) declinedQuestion = asked;
     return isAgreed;
   };
+  // `repair`: the doctor runs steps such as edits or a restart. `install`: a saved cluster provides the certificates.
   if (repair.kind !== 'install') return printResult(io, await repairClient(io, target, memberOptions, options, job));
 
   const { repairSavedClient } = await import('./repair-saved-client.ts');

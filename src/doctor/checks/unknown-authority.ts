@@ -88,12 +88,15 @@ export function explainUnknownAuthority(
 function findSharedCa({ dials }: Evidence, handshake: Handshake): CertificateInfo | undefined {
   const { presenter, presented, trusted, port, purpose } = handshake;
   const last = presented.certificates.at(-1);
-  const accepted = dials.flatMap((dial) => (dial.to === presenter && dial.port === port && dial.acceptableCas) || []);
-  if (purpose !== 'server' || port !== 'client' || last === undefined || accepted.includes(last.issuer))
+  // A dial is a test connection. In its handshake, the server names the CAs whose client certificates it accepts.
+  const acceptedCaNames = dials.flatMap(
+    (dial) => (dial.to === presenter && dial.port === port && dial.acceptableCas) || [],
+  );
+  if (purpose !== 'server' || port !== 'client' || last === undefined || acceptedCaNames.includes(last.issuer))
     return undefined;
   // If that CA signed another member's certificate directly, this one is more likely from elsewhere.
   const issuers = dials.flatMap((dial) => (dial.port === port && dial.chain[0]?.issuer) || []);
-  return trusted?.certificates.find(({ subject }) => accepted.includes(subject) && !issuers.includes(subject));
+  return trusted?.certificates.find(({ subject }) => acceptedCaNames.includes(subject) && !issuers.includes(subject));
 }
 
 /**
@@ -102,9 +105,10 @@ function findSharedCa({ dials }: Evidence, handshake: Handshake): CertificateInf
  */
 function findUnusedRoot(evidence: Evidence, { presented, trusted }: Handshake): CertificateInfo | undefined {
   const allSources = collectCertificates(evidence);
-  const accepted = evidence.dials.flatMap(({ acceptableCas = [] }) => acceptableCas);
+  const acceptedCaNames = evidence.dials.flatMap(({ acceptableCas = [] }) => acceptableCas);
   const last = presented.certificates.at(-1);
-  if (last === undefined || accepted.includes(last.issuer)) return undefined;
+  // If a server accepts the chain's issuer, that issuer is a trusted CA somewhere, rather than a missing intermediate.
+  if (last === undefined || acceptedCaNames.includes(last.issuer)) return undefined;
   const issuers = new Set(
     allSources.flatMap(({ certificates }) =>
       certificates.flatMap(({ issuer, selfSigned }) => (selfSigned ? [] : issuer)),
@@ -116,7 +120,7 @@ function findUnusedRoot(evidence: Evidence, { presented, trusted }: Handshake): 
       ({ selfSigned, subject, fingerprint }) =>
         selfSigned &&
         !issuers.has(subject) &&
-        (accepted.includes(subject) ||
+        (acceptedCaNames.includes(subject) ||
           allSources.some(
             ({ host, certificates }) =>
               host !== trusted.host && certificates.some((each) => each.fingerprint === fingerprint),
@@ -139,7 +143,8 @@ const ISSUER_PROBLEMS: ReadonlySet<VerifyCode> = new Set<VerifyCode>([
 function findMissingIntermediate(evidence: Evidence, handshake: Handshake, now: number): CertificateSource | undefined {
   const [leaf] = handshake.presented.certificates;
   const known = collectCertificates(evidence).filter(({ certificates }) => certificates.some(({ isCa }) => isCa));
-  const remainingProblems = verifyHandshake(handshake, now, unique(known.map(({ pem }) => pem)).join(''));
+  const possibleIntermediates = unique(known.map(({ pem }) => pem)).join('');
+  const remainingProblems = verifyHandshake(handshake, now, possibleIntermediates);
   if (remainingProblems.some(({ code }) => code === 'unknown-authority')) return undefined;
   const last = handshake.presented.certificates.at(-1) ?? leaf;
   // A root is no intermediate. It has to be excluded here, because an expired certificate ends the verification above

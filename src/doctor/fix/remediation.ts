@@ -39,6 +39,7 @@ export function buildRemediation(evidence: Evidence, { findings }: Pick<Diagnosi
   const members = evidence.members.filter(({ name }) => blamedHosts.has(name));
   const restarts = [
     ...findings
+      // `fix.by` names the automatic fix, and is absent if the user has to act.
       .filter(({ id, fix }) => id === 'settings-not-in-force' && fix.by !== undefined)
       .flatMap(({ hosts }) => hosts.map((host) => ({ host, reason: t`its files have changed since it started` }))),
     ...members
@@ -88,10 +89,12 @@ function listNewDropIns(
   since: Evidence['sinceHealthy'],
 ): { host: string; path: string }[] {
   // The member's root causes, and what directly follows from "something changed since it was healthy" (CHANGED).
+  // `under` is the id of the finding that causes this one.
   const memberFindings = findings.filter(
     ({ hosts, under }) => hosts.includes(name) && (under === undefined || under === CHANGED),
   );
   if (process !== undefined || !memberFindings.some(({ id }) => id === CHANGED || UNEXPLAINED.has(id))) return [];
+  // A systemd drop-in is recognized by its ending, .conf.
   return (since?.changes ?? []).flatMap(({ host, path }) =>
     host === name && path !== undefined && path.endsWith('.conf') ? { host, path } : [],
   );

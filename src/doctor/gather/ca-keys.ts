@@ -31,6 +31,7 @@ const listEntries = (folder: string) => readdir(folder, { withFileTypes: true })
  */
 async function listKeyPaths(certificatePath: string): Promise<string[]> {
   const certificateFolder = dirname(certificatePath);
+  // `!isFile()` also admits symlinks to folders, which `isDirectory()` would not.
   const subfolders = (await listEntries(certificateFolder)).filter(
     (each) => !each.isFile() && !each.name.startsWith('.'),
   );
@@ -38,6 +39,7 @@ async function listKeyPaths(certificatePath: string): Promise<string[]> {
     subfolders.length > MAX_SUBFOLDERS
       ? [certificateFolder]
       : [certificateFolder, ...subfolders.map(({ name }) => join(certificateFolder, name))];
+  // `getStem` strips endings such as -key and .pem: it gives "ca" for ca.pem and for ca-key.pem.
   const isCandidate = (name: string): boolean =>
     /key(?:\.pem)?$/i.test(name) && (getStem(name) === getStem(certificatePath) || /ca$/i.test(getStem(name)));
   const paths = folders.map(async (folder) =>
@@ -81,8 +83,10 @@ export async function readLocalCaKey(path: string): Promise<KeyFiles> {
  * @param path may be relative to the login's home folder
  */
 export async function readHostCaKey(transport: Transport, path: string, signal: AbortSignal): Promise<KeyFiles> {
+  // For a `cakey` request, the host reports the key's absolute path, the key, and the certificates near it.
   const report = await inspectFiles(transport, [['cakey', path.replace(/^~\//, '')]], signal);
   const [fullPath = path] = report.list('cakey')[0] ?? [];
+  // The key's own file may hold the certificate too.
   const nearby = [buildPublicFile(report, fullPath), ...listNearbyFiles(report)];
   return { key: buildKeyFile(report, fullPath), nearby: nearby.filter(({ certificates }) => certificates.length > 0) };
 }

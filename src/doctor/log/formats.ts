@@ -86,7 +86,7 @@ export function parseJsonFields(text: string): Record<string, string> | undefine
   }
 }
 
-/** Reads the complete string pairs of truncated JSON. */
+/** Reads the pairs of truncated JSON. A string that is cut off is kept as far as it goes. */
 function parseCutJsonFields(text: string): Record<string, string> | undefined {
   const pairs = [...text.matchAll(/"([\w-]{1,40})":("(?:[^"\\]|\\.)*(?:"|$)|\[[^\]]*\]|[\w.+-]+)/g)];
   if (pairs.length === 0) return undefined;

@@ -84,11 +84,11 @@ function readTalosMember(row: string): EtcdMember | [] {
 }
 
 function readHealth(row: string): NonNullable<PrintedFacts['health']> {
-  const { url, from, word, flag, old } = HEALTH_ROW.exec(row)?.groups ?? {};
-  const endpoint = url ?? from;
+  const { url, from: v2Url, word: sentenceState, flag: tableState, old: v2State } = HEALTH_ROW.exec(row)?.groups ?? {};
+  const endpoint = url ?? v2Url;
   return endpoint === undefined
     ? []
-    : [{ url: endpoint, isHealthy: (word ?? flag ?? old) === 'healthy' || flag === 'true' }];
+    : [{ url: endpoint, isHealthy: (sentenceState ?? tableState ?? v2State) === 'healthy' || tableState === 'true' }];
 }
 
 function readService(row: string, unit: string): NonNullable<PrintedFacts['services']> {
@@ -102,9 +102,11 @@ function readService(row: string, unit: string): NonNullable<PrintedFacts['servi
 }
 
 function readContainer(row: string): NonNullable<PrintedFacts['containers']> {
-  const { state, name, up, last } = CONTAINER.exec(row)?.groups ?? {};
-  const containerName = name ?? last;
-  return containerName === undefined ? [] : [{ name: containerName, isRunning: state === 'Running' || up === 'Up' }];
+  const { state: crictlState, name: crictlName, up: dockerState, last: dockerName } = CONTAINER.exec(row)?.groups ?? {};
+  const containerName = crictlName ?? dockerName;
+  return containerName === undefined
+    ? []
+    : [{ name: containerName, isRunning: crictlState === 'Running' || dockerState === 'Up' }];
 }
 
 /** Splits member rows of equal length, which were mistaken for one wrapped line and joined. */
@@ -122,6 +124,7 @@ export function readCluster({ command, rows: pastedRows }: PrintedOutput): Print
     ...(curlUrl === undefined || answer === undefined ? [] : [{ url: curlUrl, isHealthy: answer === 'true' }]),
   ];
   const unit = rows.flatMap((row) => /^[●×○*↻] (?<unit>\S+)\.service\b/.exec(row)?.groups?.unit ?? [])[0];
+  // If the heading with the unit's name was not pasted, the command names it: "systemctl status etcd".
   const services = rows.flatMap((row) => readService(row, unit ?? command));
   const containers = rows.flatMap(readContainer);
   const alarms = rows.flatMap((row) => /^memberID:\d+ alarm:(\w+)/.exec(row)?.[1] ?? []);

@@ -12,7 +12,7 @@ const TOOL =
 
 /** "host:~$ command" and "host:/path# command": nothing else has a folder between a colon and a mark. */
 const HOST_PROMPT = /^(?<host>[\w-]{1,63})(?:\.[\w.-]{1,190})?:(?:~|\/)[^\s#$:]{0,200} ?[#$] ?(?<command>\S.*|)$/;
-/** user@host:~$, [user@host ~]#, host:~ user$ and "user@host ~ %"; the command may be missing. */
+/** user@host:~$, [user@host ~]#, "user@host ~ %" and macOS's host:~ user$ (`mac`); the command may be missing. */
 const NAMED_PROMPT =
   /^(?:\([^)]{1,40}\) )?(?:\[?[\w.+-]{1,32}@(?<host>[\w-]{1,63})[\w.-]{0,190}(?:[ :][^#$%>❯]{0,200})?\]? ?|(?<mac>[\w-]{1,63}):\S{1,100} [\w.-]{1,32})[#$%>❯](?: +(?<command>\S.*)|\s*)$/;
 /** A prompt without a host name: "$", a container's "/ #", "bash-5.1#", "PS C:\>". It also matches no prompt at all, so `TOOL` must confirm it. */
@@ -21,6 +21,7 @@ const PLAIN_PROMPT =
 /** "$ command". Unlike "#" and ">", a dollar sign starts neither a comment nor a quotation, so any command counts. */
 const DOLLAR_PROMPT = /^(?:\/\S{0,60} |(?:ba)?sh-[\d.]+)?\$ +(?<command>\S.*)$/;
 
+/** ssh -p 22 pi@host "command". The options in the brackets take a value. */
 const SSH = /^ssh (?:-[pilJFo] ?\S+ |-\w+ )*(?:[\w.-]+@)?(?<host>[\w.-]+) +["']?(?<command>.+?)["']?$/;
 const COMMAND_PREFIX = /^(?:sudo (?:-[ugh] \S+ |-\S+ )*|time |[A-Z_]{3,40}=\S* )+/;
 
@@ -89,7 +90,11 @@ const CLIENTS: readonly Program[] = ['etcdctl', 'curl', 'openssl'];
 /** curl's errors do not name the URL, so it is taken from the command. */
 const CURL_TARGET = /^curl .*?(?<target>https?:\/\/[^\s"'/]+)/;
 
-/** Uses the command above a log line to find the host that logged it, or the URL that curl requested. */
+/**
+ * Uses the command above a log line to find the host that logged it, or the URL that curl requested. `isLogged` is set
+ * if that command shows a log.
+ * @param row the line's number in the pasted text. Like an output's `end`, which is its last row, it counts from 1.
+ */
 export function findPlace(
   { program, raw, target }: LogLine,
   row: number,

@@ -39,7 +39,7 @@ function redactValue(value: unknown, name: string): unknown {
  * @param flag the object's field `flag`, if it is a setting of etcd
  */
 function chooseName(key: string, parentName: string, flag: unknown): string {
-  // A setting's value, and the values that it overrides, are secret if its flag is.
+  // A setting's value, and the values that it overrides (`hidden`), are secret if its flag is.
   if (typeof flag === 'string' && (key === 'value' || key === 'hidden')) return flag;
   if (key === 'value' && isSecretName(parentName)) return parentName;
   // The profile's token is not a secret: it only tells clusters apart. It gets the flag's name, which does not count as secret.
@@ -73,6 +73,7 @@ const withStoredNames = (evidence: object): object =>
 
 /** Returns the texts by path in the archive. */
 export function buildBundle({ evidence, diagnosis, report, profile, versions }: BundleParts): Map<string, string> {
+  // `lines` is repeated only for its type, which `withStoredNames` loses.
   const { lines, ...rest } = redact({ ...withStoredNames(evidence), lines: evidence.lines });
   const files = new Map<string, string>();
   const add = (path: string, text: string) => files.set(`etcd-doctor/${path}`, text);

@@ -32,6 +32,7 @@ export const members: Feature = {
         'member update': toUpdateStep,
         rescue: () => ({ title: t`rescue the cluster`, operation: { kind: 'rescue' } }),
       },
+      // What the entry does in the plain-text menu.
       plain: (tools, name) => ({
         run: async () => (await import('./menu.ts')).showMembers(tools, name),
         menu: { title: t`Members`, entries: async () => (await import('./menu.ts')).listMemberEntries(tools, name) },
@@ -40,6 +41,8 @@ export const members: Feature = {
   ],
   operations: {
     members: {
+      // `name` is the cluster. The app's edit calls the member `name` and its replacement `newName`, whereas the
+      // operation's options call them `member` and `name`.
       start: (io, name, { edit: { name: member, newName, ...edit } }, run) =>
         membersOperation.start(io, name, { ...edit, member, name: newName }, run),
     },

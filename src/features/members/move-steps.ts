@@ -15,6 +15,10 @@ import { isStart } from '../../plan/rounds.ts';
 import type { Action } from '../../plan/types.ts';
 import type { ClusterView, HostView } from '../../plan/view.ts';
 
+// A round begins when the lower ones are done and the cluster is healthy. Round 1, the default, has the preparations.
+const MOVE_ROUND = 2;
+const CLEANUP_ROUND = 3;
+
 /**
  * Changes the member's peer URL in the cluster's member list.
  * @param before its present peer URLs
@@ -30,7 +34,7 @@ export const planUpdate = ({ name, member }: HostView, before: readonly string[]
     ],
     ...(id !== undefined && { memberId: id }),
     peerUrls: [member.peerUrl],
-    round: 2,
+    round: MOVE_ROUND,
   });
 
 /**
@@ -49,7 +53,8 @@ export function splitActions({ layout }: HostView, actions: readonly Action[]): 
   if (configFiles.length === 0) return { early: [...early, filesAction], atTurn: starts };
   const id = `${filesAction.id}:moved`;
   if (certificateFiles.length === 0) return { early, atTurn: [{ ...filesAction, id }, ...starts] };
-  // There are files of both kinds, so the action is split. `versioned` and `whileStopped` stay with the certificates.
+  // There are files of both kinds, so the action is split. Switching the certificate folder as a whole (`versioned`)
+  // and stopping the member first (`whileStopped`) stay with the certificates.
   const { versioned, whileStopped, ...configAction } = filesAction;
   const formatTitle = (what: string) => t`write ${what}`;
   return {
@@ -95,10 +100,11 @@ export function planFinalCertificates(cluster: ClusterView, view: HostView): Act
     title: t`remove ${formatList(oldAddresses)} from its certificates`,
     why: t`All members have their new addresses.`,
   };
+  // The last argument is an operation's `prepareHost` hook, which a renewal does not need.
   return planHostActions(renewal, view, undefined).map((action) => ({
     ...action,
     ...(action.kind === 'files' && titleAndReason),
     id: `${action.id}:end`,
-    round: 3,
+    round: CLEANUP_ROUND,
   }));
 }

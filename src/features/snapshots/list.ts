@@ -17,11 +17,16 @@ import { formatBytes } from '../../terminal/units.ts';
 import { type Backup, type FoundBackups, findBackups, formatPlaces, mergeBackups } from './backups/find.ts';
 import { type CopyReadOptions, listCopies } from './copies/read.ts';
 
-/** @returns 0, or 6 if a host or the copies could not be read. @throws WizardError */
+/**
+ * @param reference the profile's name or path, as the user typed it
+ * @returns 0, or 6 if a host or the copies could not be read
+ * @throws WizardError
+ */
 export async function listSnapshots(given: CommandIo, reference: string, options: CopyReadOptions): Promise<number> {
   const io = await loadSecretFiles(given, options);
   const { profile } = await openProfile(io, reference);
   const request = { profile, options, questions: await createInteraction(io) };
+  // `--from` names a place with off-site copies, and only those are listed.
   if (options.from !== undefined) {
     const names = await listCopies(io, request);
     if (io.flags.json) io.out(formatJsonLine({ copies: names.map(describeCopy) }));

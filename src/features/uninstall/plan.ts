@@ -53,12 +53,14 @@ export function planUninstall(
     packageRemovals.length < hostsWithPackages.length && notePackages(cluster, hostsWithPackages),
     !options.removesPackages && hostsWithRelease.length > 0 && noteRelease(cluster, hostsWithRelease),
   ]);
+  // `removal` marks the plan as one that takes the cluster down.
   if (findings.some(({ severity }) => severity === 'stop')) return { findings, actions: [], removal: true };
   return {
     removal: true,
     findings,
     actions: hosts.flatMap((view) => [
       ...(view.isOurs ? planHost(cluster, view) : []),
+      // The guard protects Debian's etcd package from removal while a member runs from a release archive.
       ...(isOfAnotherCluster(view) ? [] : planGuardRemoval(view, t`Part of the uninstall.`)),
       ...(packageRemovals.includes(view) ? planPackageRemoval(view) : []),
       ...(options.removesPackages && hostsWithRelease.includes(view) ? planReleaseRemoval(view) : []),
@@ -130,6 +132,7 @@ function planHost({ input }: ClusterView, view: HostView): Action[] {
     ...planJobRemovals(input, view, t`Part of the uninstall.`, { endsEverywhere: true }),
     // A `mend` action is a list of shell commands to run on the host.
     ...removal.steps.flatMap((step) => planAction('mend', name, { ...step, id: `${step.id}:${name}` })),
+    // With `versionedFolder`, the certificate folder is moved as a whole. In kubeadm's layout, only single files are.
     ...moveAside([...(versionedFolder ? [certificateRoot] : files), layout.revocations, ...removal.files, RECORD_FILE]),
     ...(reload.length > 0
       ? planAction('mend', name, {
@@ -146,8 +149,8 @@ function planHost({ input }: ClusterView, view: HostView): Action[] {
 }
 
 function planPackageRemoval({ name, facts }: HostView): Action[] {
-  const { manager, optional } = facts.package;
-  const { packages = [], remove = '' } = getEtcdPackages(manager, optional) ?? {};
+  const { manager, optional: hasUtlPackage } = facts.package;
+  const { packages = [], remove = '' } = getEtcdPackages(manager, hasUtlPackage) ?? {};
   return planAction('mend', name, {
     id: `remove-package:${name}`,
     title: t`remove the ${pluralize(packages.length, t`package`, t`packages`)} ${formatList(packages)}`,
@@ -161,10 +164,10 @@ const isOfAnotherCluster = ({ isOurs, configuredCluster }: HostView): boolean =>
   !isOurs && configuredCluster !== undefined;
 
 /** Whether the host has an etcd from a release archive that neither another cluster nor another etcd process uses. */
-const hasRelease = ({ isOurs, configuredCluster, foreign, facts }: HostView): boolean =>
+const hasRelease = ({ isOurs, configuredCluster, foreign: otherEtcdProcesses, facts }: HostView): boolean =>
   facts.files[CURRENT] !== undefined &&
   (isOurs || configuredCluster === undefined) &&
-  !foreign.some(({ exe }) => exe?.startsWith(`${PROGRAM_FOLDER}/`));
+  !otherEtcdProcesses.some(({ exe }) => exe?.startsWith(`${PROGRAM_FOLDER}/`));
 
 function planReleaseRemoval({ name, facts }: HostView): Action[] {
   const links = PROGRAMS.map(getProgramLink).filter((link) => facts.files[link]?.target?.startsWith(`${CURRENT}/`));

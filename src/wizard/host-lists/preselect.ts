@@ -96,10 +96,12 @@ const hasAddress = ({ host }: FoundHost): boolean => isAddressLike(host.address)
 /** Drops what cannot be a member: offline hosts, other kinds of devices, jump hosts and routers. */
 const byFacts: Rule = (hosts, { isSurvey }) => {
   const addresses = new Set(hosts.map(({ host }) => host.address));
+  // `jump` has the form user@host:port, of which only the host is kept.
   const jumpHosts = new Set(hosts.map(({ host }) => host.ssh?.jump?.replace(/^.*@|:\d+$/g, '')).filter(Boolean));
   const hasIps = hosts.some(hasAddress);
   const explain = (each: FoundHost): string | undefined => {
     const { address, name } = each.host;
+    // `objection` is a reason against the host that the list's reader has already found.
     if (each.objection !== undefined) return each.objection;
     if (each.isOffline) return t`offline`;
     if (each.isLocal) return t`the computer that runs Ansible`;
@@ -130,6 +132,7 @@ function keepGroup(hosts: readonly FoundHost[], find: (host: FoundHost) => strin
   const kept = hosts.filter((each) => find(each) !== undefined);
   const group = kept[0] && find(kept[0]);
   if (group === undefined) return undefined;
+  // A host may be in several groups, so any group of this role that all kept hosts share counts.
   const isOneGroup = kept[0]?.groups.some(
     (name) => findRole(name) === findRole(group) && kept.every(({ groups }) => groups.includes(name)),
   );
@@ -151,6 +154,7 @@ const byEtcdGroup: Rule = (hosts) =>
 /** The control plane only implies etcd, so the list must not have another set of hosts that could run it. */
 const byControlPlane: Rule = (hosts) => {
   const verdict = findControlPlane(hosts);
+  // A verdict that is not final has only dropped appliances. The later rules judge the rest.
   if (!verdict?.isFinal) return verdict;
   const kept = new Set(verdict.kept);
   const others = hosts.filter((each) => !kept.has(each));
@@ -175,7 +179,8 @@ function findControlPlane(hosts: readonly FoundHost[]): Verdict | undefined {
  * For hosts in different groups, none of which is known to run etcd. It selects a group only if just one could be it.
  */
 const byOtherGroups: Rule = (hosts) => {
-  // Ansible's implicit groups and zones such as az1 say nothing about a host's job.
+  // Ansible's implicit groups and zones such as az1 say nothing about a host's job. A zone needs a digit or a
+  // separator here, because `isZoneName` also accepts words such as "azure".
   const isGroup = (name: string) => !/^(?:all|ungrouped)$/.test(name) && !(isZoneName(name) && /[-_\d]/.test(name));
   const sizes = new Map<string, number>();
   for (const name of hosts.flatMap(({ groups }) => [...new Set(groups)])) sizes.set(name, (sizes.get(name) ?? 0) + 1);
@@ -209,6 +214,7 @@ const getRole = ({ host }: FoundHost): Role | undefined => findRole(host.name ??
 const byRoleInName: Rule = (hosts, { isSurvey }) => {
   const withRoles = (...roles: Role[]) => hosts.filter((each) => roles.some((role) => role === getRole(each)));
   const etcdHosts = withRoles('etcd');
+  // A short list leaves nothing to choose, unless it is a survey in which some hosts are named for etcd.
   if (hosts.length <= SMALLEST_CLUSTER && !(isSurvey && etcdHosts.length > 0)) return undefined;
   const kept =
     etcdHosts.length > 0 || withRoles('agent').length === 0 ? etcdHosts : withRoles('control-plane', 'server');

@@ -20,6 +20,7 @@ const detectUnreadableConfig: Check = ({ lines }) =>
     return {
       ...citeLine(line),
       title: t`etcd is not allowed to read its configuration file {config}`,
+      // `isOwn`: the line is in etcd's own log format, not another program's report of the error.
       certainty: line.isOwn ? 'proved' : 'likely',
       // The value is named {config}, because an unreadable certificate in the same folder would replace {file}.
       values: { config: file },
@@ -43,6 +44,7 @@ export const fileUnreadable: Cause = {
       ),
       on: 'text',
       title: t`etcd is not allowed to read {file}`,
+      // HOST becomes the host that logged the line, and $1 the path.
       summary: t`The service user on HOST cannot read $1.`,
       when: (line, ...rest) => line.program !== 'etcdctl' && isNotDataFile?.(line, ...rest) === true,
     },
@@ -54,6 +56,7 @@ export const fileUnreadable: Cause = {
   ],
   checks: [checkFiles, detectUnreadableConfig],
   ruledOutBy: [fileIsReadable, endedEtcdIsRunning],
+  // If the user mentions changed certificates, this cause ranks sixth among the likely consequences.
   suggestedBy: { 'certificates-changed': 6 },
   leadsTo: DOWN,
   instructions: [

@@ -20,7 +20,8 @@ const STATES: readonly ProcessState[] = ['connected', 'stale', 'idle', 'stopped'
 /** @returns undefined for a command, an unknown program, or if its processes cannot be seen */
 export async function inspectProcess(scripts: HostScripts, test: ClientTest): Promise<ProcessState | undefined> {
   const { config, file, files, service, pids, probes } = test;
-  // One of several services may be connected while another is not.
+  // `pids` are the processes that use the settings file `file`. If further services (`others`) use it too, one may be
+  // connected while another is not, so there is no single state.
   if (pids === undefined || file === undefined || service?.others.length) return undefined;
   // /proc/net/tcp shows ports as four hexadecimal digits.
   const hexPorts = probes.map(({ endpoint }) =>

@@ -122,6 +122,7 @@ async function editFile({
   let text: string | undefined = bytes.toString();
   if (!Buffer.from(text).equals(bytes))
     return { status: 1, output: [t`${path} is not in UTF-8, so it was not edited.`] };
+  // Each round edits the result of the one before, so the first round has the line count of the diagnosed file.
   const hasSameLineCount = text.replace(/\n$/, '').split('\n').length === rounds[0]?.lineCount;
   // `applyEdits` returns undefined if a text to replace is no longer there.
   for (const { edits } of rounds) text = text && applyEdits(text, edits);
@@ -139,6 +140,7 @@ async function runScript(script: string, signal: AbortSignal): Promise<TaskResul
 }
 
 async function restoreFile({ path, backup, isNew }: FileUndo): Promise<undefined> {
+  // A file that the repair created has no earlier content, so it is moved aside.
   if (isNew) return rename(path, backup).then(() => undefined);
   const { mode } = await stat(path);
   await copyFile(path, `${backup}.undone`);
@@ -147,14 +149,16 @@ async function restoreFile({ path, backup, isNew }: FileUndo): Promise<undefined
 }
 
 /**
- * Reads a member's state with this computer's client files. It tries both https and http, since a repair may turn TLS on. @returns undefined without an
- * answer
+ * Reads a member's state with this computer's client files. It tries https and also http (`plain`), since a repair may
+ * turn TLS on.
+ * @returns undefined without an answer
  */
 export function readStateFromHere(
   { member, url }: { member: string; url: string },
   options: Pick<LocalTaskOptions, 'client' | 'transports'>,
 ): Promise<MemberState | undefined> {
   return withLink({ member, url: url.replace(/^http:/, 'https:'), plain: true }, options, async (link) => {
+    // The link keeps the sample, which `readMemberState` needs.
     await link.sample();
     return readMemberState(link);
   });
@@ -167,6 +171,7 @@ async function withLink<T>(
   work: (link: Link) => Promise<T>,
 ): Promise<T | undefined> {
   const paths = { cacert: client?.ca?.path, cert: client?.certificate?.path, key: client?.key?.path };
+  // The environment is empty, so that no ETCDCTL_ variable stands in for a missing path.
   const { caPem = '', certPem, keyPem } = (await readLocalClientFiles(paths, {})).credentials;
   const credentials = { caPem, ...(certPem !== undefined && keyPem !== undefined && { certPem, keyPem }) };
   const target = { members: [{ name: member, clientUrl: url }], credentials, transports, plain };

@@ -22,9 +22,10 @@ import { CA_DAYS } from '../plan/identity.ts';
 const NAME_TAGS: Readonly<Record<string, number>> = { email: 1, dns: 2, uri: 6, ip: 7 };
 const DNS_TAG = 2;
 
-/** The request has the previous certificate's subject. Without one, `subject` has a single attribute, CN or O. */
+/** The request has the previous certificate's subject. Without one, `subject` is "/CN=name" or "/O=name". */
 export async function createRequest({ previous, subject }: Issuance, key: KeyObject): Promise<string> {
   const commonName = subject.slice(subject.indexOf('=') + 1);
+  // With `anonymous`, the name is written as the organization, and there is no common name.
   const rawSubject = previous?.rawSubject ?? buildName({ commonName, anonymous: subject.startsWith('/O=') });
   const publicKey = exportPublicKey(createPublicKey(key));
   const parts = { subject: rawSubject, publicKey, extensions: [keyUsage('digitalSignature')] };
@@ -44,7 +45,8 @@ export function signRequest(request: string, issuance: Issuance, key: KeyObject,
     extendedKeyUsage(...usages.map((usage) => (usage === 'serverAuth' ? OID.serverAuth : OID.clientAuth))),
     ...(names.length > 0 ? [encodeNames(names)] : []),
   ];
-  // An expired CA is renewed by the same repair.
+  // `signCertificate` lets no certificate outlive its issuer. An expired CA is renewed by the same repair, so its new
+  // end of validity counts.
   const notAfter = signer.info.notAfter > now ? signer.info.notAfter : now + CA_DAYS * DAY_MS;
   const certificate = { ...signer, info: { ...signer.info, notAfter } };
   return signCertificate(
@@ -53,6 +55,7 @@ export function signRequest(request: string, issuance: Issuance, key: KeyObject,
   );
 }
 
+/** @param names in openssl's form: "DNS:pi1", "IP:10.0.11.1" */
 function encodeNames(names: readonly string[]): Extension {
   const encoded = names.map((name) => {
     const kind = name.slice(0, name.indexOf(':')).toLowerCase();

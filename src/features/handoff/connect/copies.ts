@@ -72,7 +72,8 @@ export async function listCopies(profile: Profile, state: ClusterState): Promise
       };
     });
   });
-  // The remaining records are copies from `--install`. `user` is set for those of etcdctl.
+  // The remaining records are copies from `--install`. `user` is set for those of etcdctl, so an etcdctl record without
+  // it is from a connection, not from `--install`.
   for (const record of records) {
     const { kind, user, certificate } = record;
     const hosts = user === undefined ? listConsumerHosts(profile, kind) : profile.hosts;
@@ -82,6 +83,7 @@ export async function listCopies(profile: Profile, state: ClusterState): Promise
     const isConnectedSince = copies.some(
       (each) => each.isConnected && each.kind === kind && each.host.name === host.name,
     );
+    // If the profile names no SSH user, any user may be the login.
     const isForLoginUser = user === undefined || user === (host.ssh.user ?? user);
     if (isConnectedSince && isForLoginUser) continue;
     const client = certificate?.client;
@@ -122,6 +124,7 @@ function readLegacyRecords(log: readonly IssuedClient[], profile: Profile): Inst
   for (const { to, certificate } of entries.toSorted((one, other) => one.at.localeCompare(other.at))) {
     const { who = '', host = '' } = LEGACY_FORMS.map((form) => form.exec(to)?.groups).find(Boolean) ?? {};
     const key = `${who} ${host}`;
+    // The keys of `OWN_CLIENT` are the client programs, such as k3s.
     if (Object.hasOwn(OWN_CLIENT, who)) latest.set(key, { kind: who as ClientKind, host, certificate });
     else if (LOGIN_NAME.test(who) && profile.hosts.some(({ name }) => name === host))
       latest.set(key, { kind: 'etcdctl', host, user: who, certificate });
@@ -186,7 +189,10 @@ export function isOutdated(
   return !isDeepStrictEqual(record.cas, cas);
 }
 
-/** Whether a copy still waits for an update, as when its host was off while its files changed. */
+/**
+ * Whether a copy still waits for an update, as when its host was off while its files changed. A copy that was never
+ * installed does not count, nor does a revoked one, which is replaced only on request.
+ */
 export async function hasOutdatedCopies(profile: Profile, state: ClusterState): Promise<boolean> {
   const [copies, clusterRecords, cas] = await Promise.all([
     listCopies(profile, state),

@@ -1,6 +1,6 @@
 /**
  * Finds the syntax errors that keep a shell from running a command as it was meant, such as a missing backslash or
- * quote.
+ * quote. A `refused` note means that the shell rejects the text, a `lost` one that settings do not reach the program.
  */
 import { t } from '../../../../base/language.ts';
 import { append, findMeant, lost, notAllowed, refused, rename, replace, unmatchedQuote } from '../notes.ts';
@@ -14,10 +14,11 @@ export const isShellFile = parseOnce((source): boolean => {
   if (!source.isFile) return false;
   if (isScript(source)) return true;
   const text = getOwnText(source);
-  const hasOtherEnding = /\.(?!env$|txt$)\w+$|^[A-Za-z]:/.test(source.part.path ?? '');
+  // A file extension other than .env and .txt, or a path with a Windows drive letter.
+  const isOtherFileType = /\.(?!env$|txt$)\w+$|^[A-Za-z]:/.test(source.part.path ?? '');
   const hasCommand = /^(?:export|sudo|docker|curl|wget) |etcdctl /m.test(text);
   const isYamlOrOtherScript = /^[ \t]*[\w-]+:(?:\s|$)|^#!/m.test(text);
-  return !hasOtherEnding && hasCommand && !isYamlOrOtherScript;
+  return !isOtherFileType && hasCommand && !isYamlOrOtherScript;
 });
 
 /** Text whose quotes do not count: a comment, a here-document, a $'…' string, or an escaped character. */
@@ -73,7 +74,8 @@ export const lostBackslash = (word: TextRange, canAppend: boolean): Note =>
 export function checkLineBreaks(source: Source, words: TextRange[], isUnit: boolean): Note[] {
   return words.slice(0, -1).flatMap((word, index): Note | [] => {
     const written = source.text.slice(word.end, words[index + 1]?.start);
-    // systemd skips comment lines within a command.
+    // systemd skips comment lines within a command. For a shell, a comment is cut down to its "#", because a backslash
+    // at its end joins no lines.
     const between = isUnit ? written.replace(/(?<=\n)[ \t]*[#;].*\n/g, '') : written.replace(/#.*/g, '#');
     const padded = /^[ \t]*\\[ \t]+(?=\n)/.exec(between)?.[0];
     if (padded !== undefined) {
@@ -82,6 +84,7 @@ export function checkLineBreaks(source: Source, words: TextRange[], isUnit: bool
     }
     if (between.includes('\u00a0'))
       return refused(word.end, t`This line has a no-break space instead of an ordinary one.`);
+    // Appending a backslash helps only if a single line break, and no comment, lies between the two words.
     return /(?<!\\)\n/.test(between) ? lostBackslash(word, /^[ \t]*\n[ \t]*$/.test(between)) : [];
   });
 }
@@ -98,6 +101,7 @@ export function checkCommandStart(source: Source, words: Value[]): Note[] {
     return isOfWrapper ? [] : [refused(first.start, t`This line starts with a flag instead of a command.`)];
   }
   const word = { ...first, name: first.text };
+  // As in "export ETCDCTL_API=3 etcdctl --cacert …". The correction deletes the word and the space after it.
   if (first.text === 'export' && words.some(({ text }) => text.startsWith('--')))
     return [{ ...notAllowed(word), name: 'export', splices: replace({ start: first.start, end: first.end + 1 }, '') }];
   const meant = findMeant(first.text, ['etcdctl', 'curl', 'wget', 'docker']);
