@@ -82,6 +82,7 @@ export async function recordApplied(
   { nextRecord, resolved }: Plan,
 ): Promise<void> {
   const { state, history, now } = options;
+  // An embedded cluster has no `history`: its members keep no record.
   if (nextRecord === undefined || history === undefined) return;
   // Without a member to write to, only the seen record would get a higher serial. That would hide a later change from
   // another computer.
@@ -141,6 +142,7 @@ export async function recordField(
   run: Pick<RunContext, 'emit' | 'signal'>,
 ): Promise<void> {
   const [previousRecord, seenRecord] = await Promise.all([readRecord(members, run.signal), readLastApplied(state)]);
+  // The new record is a copy of the previous one, which is trusted only if most of the members have it.
   if (!previousRecord?.isAgreed) return;
   const serial = Math.min(MAX_SERIAL, previousRecord.serial + 1);
   if (seenRecord) {
@@ -156,15 +158,16 @@ export async function recordField(
 }
 
 /**
- * Updates the records after a run without actions. The members get a new record only if the run has edited the profile or finishes
- * another run. Otherwise at most this computer's seen record changes.
+ * Updates the records after a run without actions. The members get a new record only if the run has edited the profile
+ * or finishes another run. Otherwise at most this computer's seen record changes.
  */
 export async function recordUnchanged(options: ConvergeOptions, members: Members, plan: Plan): Promise<void> {
   if (plan.nextRecord === undefined || plan.nextRecord.isProfileOutdated || members.size === 0) return;
   const { previousRecord, profile, changesSettings } = plan.nextRecord;
   // `changesSettings`: the run changes a recorded setting. `isUnsaved`: the operation itself has made an unsaved edit.
   if (changesSettings && options.isUnsaved) return recordApplied(options, members, plan);
-  // A run that was killed after its last action has left the old record, which would count once the members are down.
+  // A run that was killed after its last action has left the old record. Once the members are down and show no
+  // settings, that record would be taken for the effective settings.
   const isRecordStale =
     !changesSettings && previousRecord !== undefined && listDifferences(previousRecord.profile, profile).length > 0;
   if (isRecordStale && (await finishesEarlierRun(options))) return recordApplied(options, members, plan);

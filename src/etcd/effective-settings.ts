@@ -53,7 +53,10 @@ export interface EffectiveSettings {
 
 type SettingValue = Pick<EffectiveSetting, 'value' | 'from' | 'kind'>;
 
-/** Other variables that etcd or its launcher reads. */
+/**
+ * Variables that are no settings, but are not reported as unknown: etcd or its launcher reads them, or Kubernetes sets
+ * them for a service named etcd (ETCD_PORT, ETCD_SERVICE_HOST).
+ */
 const IGNORED_VARIABLES =
   /^ETCD_(UNSUPPORTED_ARCH|VERIFY|WIZARD_\w+|PORT(_\w+)?|SERVICE_(HOST|PORT)(_\w+)?|\w*PASSWORD\w*)$/;
 

@@ -58,6 +58,7 @@ export async function readHostAnswers(
     options,
   );
   const entries = givenEntries.map((each, index) => ({ ...each, list: lists[index] }));
+  // The first pass has no resolved names, and so finds the names that need resolving.
   const parsed = parseEntries(entries, {});
   // Names are resolved only if nothing else is wrong: a misread word may be a password, which must not reach DNS.
   const lacksOnlyAddresses = parsed.problems.every((each) => each.names);
@@ -107,6 +108,7 @@ function addObject(entry: Record<string, unknown>, where: string, parsed: HostAn
     if (!SSH_FIELDS.includes(key)) report(`.ssh.${key}`, t`Unknown field; expected one of ${SSH_FIELDS.join(', ')}.`);
 
   const names = [entry.dnsNames ?? []].flat().map(toText).join(' ');
+  // Parsing the address and DNS names as a typed line yields the default name, for an entry that has none.
   const parsedAsLine = parseHosts(`${toText(entry.address)} ${names}`.replace(/[,;\r\n]/g, ' '), parsed.hosts);
   // The host starts as a placeholder, and each field is then set as in the form, which reports its own problem.
   const draft = parsedAsLine.hosts[parsed.hosts.length];

@@ -39,6 +39,7 @@ export function showAnswer(services: DoctorServices, pasted: DoctorReport, memor
     next: () => startCheck(services, context),
   };
   const answer: GuideStep = { kind: 'report', report: pasted, actions: [checkAction, otherClusterAction] };
+  // A text with only harmless messages starts no check by itself.
   if (!pasted.showsFault) return answer;
   const checkStep = checkCluster(services, context, { profile }, (checked) => {
     const next = () => followCheck(services, context, checked);
@@ -109,6 +110,7 @@ export const findFault = (services: DoctorServices, context: GuideContext, targe
 function followCheck(services: DoctorServices, context: GuideContext, checked: Checked): GuideStep {
   const step = chooseNextStep(toMembersResult(context, checked));
   if (step.kind === 'ask-client') return askClient(services, context, checked);
+  // A finished check is itself a step: the one that ends the guide with its report.
   if (step.kind !== 'check-profile') return checked;
   // The hosts belong to a saved cluster, so the check is repeated through its profile.
   return findFault(services, { ...context, ...locateClient(checked.target) }, { profile: step.profile });
@@ -135,9 +137,11 @@ export function locateClient(target: ClusterTarget): Pick<GuideContext, 'profile
 /** Introduces the question for the client. Undefined if the check found something to repair. */
 function describeMembers({ target, report }: Checked): string | undefined {
   const name = nameTarget(target);
-  if (report.members === undefined) return undefined;
-  if (report.members === 'absent') return t`No etcd was found on ${name}, so the next step is to test the client.`;
-  if (report.members === 'unconfirmed')
+  const { members: verdictWithoutRepair } = report;
+  if (verdictWithoutRepair === undefined) return undefined;
+  if (verdictWithoutRepair === 'absent')
+    return t`No etcd was found on ${name}, so the next step is to test the client.`;
+  if (verdictWithoutRepair === 'unconfirmed')
     return t`The members could not be fully checked. The next step is to test the client.`;
   if ('profile' in target) return t`The members of ${name} work, so the next step is to test the client.`;
   return t`The members work, so the next step is to test the client.`;

@@ -71,13 +71,15 @@ export function chooseMembers(
   const chosenCluster = hostClusters.find(({ names }) => names.includes(search?.instance ?? '')) ?? hostClusters[0];
   // A rival competes for the port of another etcd, and is not listed as a cluster of its own.
   const bystanders = hostClusters.filter((each) => each !== chosenCluster && !each.isRival);
+  // No cluster is chosen if all instances are unused.
   const clusters = [chosenCluster ?? [], bystanders].flat().map(({ name }) => name);
   if (search === undefined) return { members: [{ etcd: best, target: ownTarget }], all, clusters };
 
   const addresses = [...search.addresses, parseUrl(ownTarget.clientUrl ?? '')?.host ?? ownTarget.name];
   const findEndpoint = (etcd: EtcdInstance) => search.endpoints.find((each) => isReachedAt(etcd, each, addresses));
   const instances = chosenCluster?.instances ?? [best];
-  // The instance that `ownTarget` has selected comes first. Without a URL there, it is one that an endpoint reaches.
+  // `listClusters` keeps the order of `all`, in which the best fit for `ownTarget` is first. That order decides only if
+  // `ownTarget` has a client URL. Otherwise an instance that a given endpoint reaches comes first.
   const firstInstance = ownTarget.clientUrl === undefined ? instances.find(findEndpoint) : instances[0];
   const sortedInstances = sortByName(instances);
   const ordered = firstInstance

@@ -38,7 +38,7 @@ export function buildMemberEvidence(
       path: etcd.locate(configFile.value).path,
       from: configFile.from,
       broken: configFile.broken,
-      // RKE2 writes it again at each start, while etcd keeps running.
+      // `rancher` is set for K3s and RKE2. RKE2 writes the file again at each start, while etcd keeps running.
       modifiedAt: rancher ? undefined : configFile.modifiedAt,
     },
     others: others.length > 0 ? others.map(describeOther) : undefined,
@@ -47,7 +47,7 @@ export function buildMemberEvidence(
 
 function describeContainer(name: string, manager?: EtcdService): NonNullable<MemberEvidence['container']> {
   const { owner, unit, containerId: id, tool, launch, container } = manager ?? {};
-  // Root is the default, so it is not recorded.
+  // Root is the default, so it is not recorded. The pattern matches "", "root", "0" and, with a group, "0:1000".
   const user = /^(root|0)?(:|$)/.test(launch?.user ?? '') ? undefined : launch?.user;
   const { network, networks, extraHosts } = container ?? {};
   return {

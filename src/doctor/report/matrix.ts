@@ -100,7 +100,8 @@ function buildCell(
   // Evaluated certificates give a better reason than an alert; findings from logs and files come next.
   const blamedCause = blamed.find(
     (blame) =>
-      // A silent port has another problem: certificate faults show in a handshake.
+      // A cause that names no port explains only a dial that has failed. A silent port has another problem: certificate
+      // faults show in a handshake.
       (blame.port === undefined ? failure !== undefined && !failure.isSilent : blame.port === port) &&
       blame.hosts.includes(to),
   );
@@ -115,7 +116,10 @@ function buildCell(
   return from === to ? { state: 'self', word: '' } : { state: 'unchecked', word: t`not checked` };
 }
 
-/** Returns why a connection failed; undefined if this client got as far as it can. */
+/**
+ * Returns why a connection failed; undefined if this client got as far as it can. `stage` is where the dial ended;
+ * 'plain' means that the port does not speak the URL's scheme. `plain` is how the port answered a plain-text probe.
+ */
 function describeFailure(
   { stage, code = '', alert, plain, chain, url, httpStatus }: DialEvidence,
   port: Matrix['port'],
@@ -126,7 +130,8 @@ function describeFailure(
   if (stage === 'plain' || (plain === 'http' && url.startsWith('https:')))
     return { word: plain === 'http' ? t`plain http` : t`no TLS` };
   if (plain === 'tls' && url.startsWith('http:')) return { word: t`uses TLS` };
-  // Only members have a peer certificate, so rejecting this client is correct.
+  // The peer port has presented its certificate. Only members have a peer certificate, so it is right to reject this
+  // client.
   if (port === 'peer' && chain.length > 0) return undefined;
   if (stage === 'http')
     return httpStatus === undefined || httpStatus < 400 ? undefined : { word: `http ${httpStatus}` };

@@ -1,6 +1,8 @@
-## Part of doctor-files.sh: asks each program once about all of the host's files, not once for each. Files of containers, and all files if
-## the answers do not line up with the paths, are examined one at a time.
+## Part of doctor-files.sh: asks each program once about all of the host's files, not once for each. Files of
+## containers, and all files if the answers do not line up with the paths, are examined one at a time.
+## NL and TAB are a line break and a tab, from shell-helpers.sh.
 
+## Mode, owner, group, size, the times of the last modification and status change, and the type of file.
 STAT_FORMAT='%a %U %G %s %Y:%Z %F'
 known= with_pem= without_key=
 ## `examine_all PATHS PUBLIC`: both arguments have one path on each line; PUBLIC are certificate, CA and CRL files.
@@ -14,6 +16,7 @@ examine_all() {
   fi
   [ -n "$paths" ] || return 0
   reals=$(realpath $paths 2>/dev/null) && stats=$(stat -L -c "$STAT_FORMAT" $paths 2>/dev/null) || return 0
+  ## A tab in a real path would be taken for a separator in `known`.
   case $reals in *"$TAB"*) return 0 ;; esac
   set -- $stats
   reals=$reals$NL
@@ -22,6 +25,7 @@ examine_all() {
     reals=${reals#*"$NL"}
     shift
   done
+  ## Lines that are left over mean that the answers do not line up with the paths, so all of them are dropped.
   # A real name has a line break.
   [ -z "$reals" ] || known=
 }
@@ -38,6 +42,7 @@ examine() {
     case $real in *"$NL"* | *"$TAB"*) real=$path ;; esac
     about=$(stat -L -c "$STAT_FORMAT" "$place" 2>/dev/null)
   fi
+  ## The size is the last word before the times.
   # From the end, since a group's name may have spaces.
   size=${about% [0-9]*}
   size=${size##* }

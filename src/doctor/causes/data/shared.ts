@@ -70,7 +70,7 @@ export function findContainerRows(lines: readonly LogLine[]): readonly LogLine[]
 export const SNAPSHOT_FILE_MISSING =
   /snap: snapshot file doesn't exist|failed to find (?:database snapshot file|\[SNAPSHOT-INDEX\]\.snap\.db)/;
 
-/** An upgrade from etcd 2, whose snapshots have no database. */
+/** An upgrade from etcd 2, whose snapshots have no database: "from v2.3.7 to 3.4", "etcd2 to etcd3". */
 const CAME_FROM_2 = /(?<![\d.])v?2\.[0-3](?:\.\d{1,2})?(?![\d.]).*\bv?3\.\d|etcd ?2\b.*\betcd ?3\b/i;
 
 export const findUpgradeFrom2 = memoizeByLog((lines): LogLine | undefined =>

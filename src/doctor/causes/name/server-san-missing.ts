@@ -62,6 +62,7 @@ export const serverSanMissing: Cause = {
       blames: 'other',
     },
     {
+      // Group names must be unique. `getNamedGroups` drops the digit, so name2 and name3 also fill {name}.
       match: anyCaseOf([
         'ERR_TLS_CERT_ALTNAME_INVALID',
         'ERR_CERT_COMMON_NAME_INVALID',

@@ -73,6 +73,7 @@ const detectStoppedMember = forEachMember((member, evidence) => {
   const { name, notRunning } = member;
   const dials = evidence.dials.filter((dial) => dial.to === name);
   const report = (certainty: 'proved' | 'likely', text: string): Observation[] => [{ certainty, text }];
+  // A reinstalled host, or one with an unconfirmed SSH key, is left to the cause in machine/host-reinstalled.ts.
   if (isRunning(member) || member.isReinstalled || member.hasNewHostKey) return [];
   // No service starts this member. Only "likely", so that a fault in its files or settings can rank first.
   if (member.manualStart !== undefined)
@@ -104,6 +105,7 @@ const detectStoppedMember = forEachMember((member, evidence) => {
     );
   // The host has SSH access, and etcd may be installed there.
   if (member.host !== undefined && !hasNoEtcd(member)) return [];
+  // etcd runs at a dialed address, but on another port. `findWrongPort` then returns a verdict with an id, else [].
   const hasWrongPort = evidence.dials.some((dial) => isRefused(dial) && 'id' in findWrongPort(dial, evidence));
   if (hasWrongPort) return [];
   const absentHosts = listAbsentHosts(evidence);
@@ -146,9 +148,9 @@ const detectNeverLed: Check = inPastedText(({ lines }) => {
 /** Requests time out without another explanation, and the pasted --initial-cluster lists several members. */
 const detectWaitingForOthers: Check = inPastedText(({ lines, printed = [] }) => {
   const lists = new Set(lines.map((line) => readInitialCluster(line).join()).filter((list) => list !== ''));
-  const [list = '', ...others] = lists;
+  const [list = '', ...differingLists] = lists;
   const names = list.split(',').map((pair) => pair.replace(/=.*/, ''));
-  if (others.length > 0 || names.length < 2) return [];
+  if (differingLists.length > 0 || names.length < 2) return [];
   const timeoutLines = lines.filter(({ raw }) => IS_SILENT.test(raw));
   const isExplained = lines.some((line) => HAS_REASON.test(line.raw) || isAboutPeers(line));
   const hasClusterAnswered = listFacts(printed, 'memberList').length > 0 || listFacts(printed, 'health').length > 1;

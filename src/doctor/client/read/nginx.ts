@@ -25,6 +25,9 @@ import {
   type Value,
 } from './source.ts';
 
+const MAX_UPSTREAM_SERVERS = 99;
+const MAX_SETTINGS_PER_BLOCK = 50;
+
 /** nginx ignores a port in the server name. */
 function dropPortFromName(field: Field): Field {
   if (field.key !== 'proxy_ssl_name') return field;
@@ -48,7 +51,7 @@ function guessApi(isGrpc: boolean, path: string): Partial<Rules> {
 /** The addresses: the servers of the upstream that the target names, or else the target itself. */
 function listServers(pass: ConfigDirective, target: Value, upstream: ConfigDirective | undefined): Field[] {
   const servers = upstream?.children.filter((each) => each.key === 'server' && !getArguments(each).includes('down'));
-  const lines = servers?.slice(0, 99) ?? [{ ...pass, values: [target] }];
+  const lines = servers?.slice(0, MAX_UPSTREAM_SERVERS) ?? [{ ...pass, values: [target] }];
   return lines.map((each) => ({ ...each, key: 'server', values: each.values.slice(0, 1) }));
 }
 
@@ -80,7 +83,9 @@ function readNginxPass(
   // Unless the whole configuration was read, a setting from an outer block or another file may have unseen users.
   const isOutside = (field: Field) =>
     field.isInherited || locate(source, field.start).file !== locate(source, pass.start).file;
-  const isWhole = parseDirectives(source).notes.length === 0 && /^(?:http|stream)$/.test(blocks[1]?.key ?? '');
+  // The parser leaves a note for each include that it could not read.
+  const areAllIncludesRead = parseDirectives(source).notes.length === 0;
+  const isWhole = areAllIncludesRead && /^(?:http|stream)$/.test(blocks[1]?.key ?? '');
   const shared = { fields: isWhole ? [] : fields.filter(isOutside), warning: describeUnknownUsers() };
 
   const isQuoted = /["']/.test(source.text[target.start] ?? '');
@@ -96,7 +101,7 @@ function readNginxPass(
 
   // Without a path in the target, requests keep that of the enclosing `location`.
   const path = uri !== undefined && uri !== '/' ? uri : (getArguments(pass.parent).at(-1) ?? '');
-  const endsTls = directives.some((each) => each.key === 'listen' && getArguments(each).includes('ssl'));
+  const listensWithTls = directives.some((each) => each.key === 'listen' && getArguments(each).includes('ssl'));
   const toRow = ([key, value]: SettingPair) => {
     if (key === 'scheme') return `proxy_ssl ${value === 'https' ? 'on' : 'off'};`;
     return `${isGrpc ? key.replace('proxy_', 'grpc_') : key} ${writeWord(value)};`;
@@ -115,7 +120,9 @@ function readNginxPass(
     ),
     shared,
     add: (settings) => (canAdd ? addDirectives(source, pass, settings.map(toRow)) : undefined),
-    obstacle: isStream && !isTls && !endsTls ? describePassThrough() : undefined,
+    // A stream without TLS on either side passes the client's own TLS through, so there is nothing to check here.
+    obstacle: isStream && !isTls && !listensWithTls ? describePassThrough() : undefined,
+    // The expected name is the address without its port, and without the brackets of IPv6.
     rules: { expectedName: address.replace(/:\d+$|[[\]]/g, ''), ...guessApi(isGrpc, path) },
   };
 }
@@ -129,7 +136,7 @@ export const nginxConfig: Format = (source) => {
   );
   return all.flatMap((each) =>
     /^(?:proxy|grpc)_pass$/.test(each.key)
-      ? readNginxPass(source, each, upstreams, (block) => settings.get(block)?.slice(-50) ?? [])
+      ? readNginxPass(source, each, upstreams, (block) => settings.get(block)?.slice(-MAX_SETTINGS_PER_BLOCK) ?? [])
       : [],
   );
 };

@@ -71,7 +71,8 @@ function findPairOnHost(change: MemberChange, port: Port, context: Context): voi
   if ((certificate === undefined) !== (key === undefined)) change.isCutOff = true;
 
   const hostFiles = listHostFiles(member);
-  // Every [certificate, key] combination on the host that belongs together.
+  // Every [certificate, key] combination on the host that belongs together. A key is `unread` if its host has no
+  // openssl.
   const pairs = hostFiles
     .filter((each) => readCertificates(each, member.name)[0]?.info.isCa === false)
     .flatMap((each) =>
@@ -83,7 +84,8 @@ function findPairOnHost(change: MemberChange, port: Port, context: Context): voi
     return leaf !== undefined && listDefects(leaf, requirements, context.now).length === 0;
   });
   const usualName = port === 'peer' ? 'peer' : 'server';
-  // A pair that keeps the configured certificate is preferred, then one that keeps the key, then a faultless one with the usual name.
+  // A pair that keeps the configured certificate is preferred, then one that keeps the key, then a faultless one
+  // with the usual name.
   const chosenPair =
     pairs.find(([each]) => each.path === certificate?.path) ??
     pairs.find(([, each]) => each.path === key?.path) ??
@@ -152,6 +154,8 @@ function reissue(
   const isCaKey = listCas(context.evidence).some((ca) => isBareCa(ca) && ca.info.publicKey === key?.key?.publicKey);
   const isForeignKey = isForeign && key?.key?.publicKey === leaf.info.publicKey;
   const isNewKey = key?.key?.publicKey === undefined || isUnsupportedKey(key) || isForeignKey || isCaKey;
+  // A new key overwrites the old key's file if that is safe. Otherwise an existing file stays, and the key gets a
+  // new path.
   const replacesKey = isNewKey && key?.exists === true && canReplacePair(change, ports, context);
   if (key !== undefined && replacesKey) key = withoutKey(key);
   else if (key === undefined || (isNewKey && key.exists)) key = chooseNewFile(member, `${kind}-key`, context);
@@ -174,6 +178,8 @@ function reissue(
   const isDeferred = !isNewKey && mustWaitForTrust(change, { ports, leaf, signer }, context);
   const path = install(change, { ports, issuance, certificates: chain, isDeferred }, context);
   change.awaitsCertificate ||= isDeferred;
+  // `presents` is the chain that each port shows afterwards. The new certificate does not exist yet, so its signer is
+  // first.
   for (const each of ports) change.presents[each] = [signer, ...chain];
   for (const fault of faults) change.faults.add(fault);
 
@@ -216,8 +222,8 @@ function mustWaitForTrust(
   { ports, leaf, signer }: { ports: Port[]; leaf: StoredCertificate | undefined; signer: StoredCertificate },
   context: Context,
 ): boolean {
-  const { move, changes, now } = context;
-  if (move === undefined || leaf === undefined || !ports.includes('peer') || !isSameCa(signer, move.successor))
+  const { move: caMove, changes, now } = context;
+  if (caMove === undefined || leaf === undefined || !ports.includes('peer') || !isSameCa(signer, caMove.successor))
     return false;
   if (changes.every(({ hasNewCa }) => !hasNewCa) || !isPair(change.files['peer-cert'], change.files['peer-key']))
     return false;
@@ -232,7 +238,9 @@ function mustWaitForTrust(
 const isBareCa = ({ info }: StoredCertificate): boolean =>
   info.isCa && info.dnsNames.length + info.ipAddresses.length === 0;
 
-/** Whether the certificate is valid for exactly one member's peer URL, and that is another member with files of its own. */
+/**
+ * Whether the certificate is valid for exactly one member's peer URL, and that is another member with files of its own.
+ */
 function isOfOtherMember({ info, path }: StoredCertificate, { member }: MemberChange, { evidence }: Context): boolean {
   const owners = evidence.members.filter(({ peerUrl = '' }) => isValidForHost(info, parseUrl(peerUrl)?.host ?? '-'));
   const usesThisFile = (owner: MemberEvidence) =>
@@ -275,7 +283,8 @@ function install(
   const target = isReplaced ? old : chooseNewFile(member, certificate, context);
   for (const role of roles) assignFile(change, role, target);
   if (!isReplaced && ports.includes('peer')) markCutOff(change, member.files['peer-cert']);
-  // The old certificate stays in place for another cluster, and the member presents it until its restart.
+  // The old certificate stays in place for another cluster, and the member presents it until its restart. If
+  // the peers reject it, new connections with them fail until then, which the order of restarts must allow for.
   const isKeptForOtherCluster = old !== undefined && findBystander(member, old) !== undefined;
   if (isKeptForOtherCluster && ports.includes('peer') && isRejectedByPeers(change, context)) change.refusesPeers = true;
   change.installations.push({ ...content, target, ports });

@@ -74,7 +74,7 @@ export function adviseOnDifference(
 }
 
 function listRestoreCommands(member: MemberEvidence, snapshot: string, folder: string): string[] {
-  const { tools, reader } = member.resources ?? {};
+  const { tools, reader: etcdUser } = member.resources ?? {};
   // etcd 3.4 has no etcdutl, and the etcdctl of 3.6 cannot restore.
   const canEtcdctlRestore =
     compareVersions(member.sample?.version ?? member.facts?.etcd?.version ?? '3.6.0', '3.6.0') < 0;
@@ -85,6 +85,6 @@ function listRestoreCommands(member: MemberEvidence, snapshot: string, folder: s
   const flags = ['--name', name, '--initial-cluster', members.join(','), '--initial-advertise-peer-urls', urls];
   return [
     [tool, 'snapshot', 'restore', snapshot, '--data-dir', folder, ...flags],
-    ...(reader?.name ? [['chown', '-R', `${reader.name}:`, folder]] : []),
+    ...(etcdUser?.name ? [['chown', '-R', `${etcdUser.name}:`, folder]] : []),
   ].map((words) => asRoot(member, quoteAll(words)));
 }

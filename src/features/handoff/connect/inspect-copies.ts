@@ -44,7 +44,11 @@ export const listRevokedSerials = ({ resolved }: Plan): string[] => resolved.rev
 
 export const isStop = ({ severity }: PreflightFinding): boolean => severity === 'stop';
 
-/** Connected copies are inspected in every run. Those from `--install` are inspected only if they are outdated, or in a restore. */
+/**
+ * Connected copies are inspected in every run. Those from `--install` are inspected only if they are outdated, or in a
+ * restore.
+ * @param trustedCopies all copies but those whose host may be compromised (`isWithheld`)
+ */
 export async function inspectCopies(context: Context, trustedCopies: readonly Copy[]): Promise<Outcome> {
   const { run, connections, options, plan, known } = context;
   // Set if the run connects a program, restores a snapshot, or changes the members or their addresses, in that order.
@@ -53,7 +57,8 @@ export async function inspectCopies(context: Context, trustedCopies: readonly Co
   const needsUpdate = (copy: Copy) => isReissued(plan, copy) || isOutdated(copy, run.profile, known, cas);
   const copies = trustedCopies.filter((copy) => copy.isConnected || needsUpdate(copy) || restores);
   const hosts = copies.map(({ host }) => host);
-  await connections.open(hosts, options.emit, connects !== undefined);
+  const areHostsRequired = connects !== undefined;
+  await connections.open(hosts, options.emit, areHostsRequired);
   const revokedSerials = listRevokedSerials(plan);
   const clientLog = revokedSerials.length > 0 ? await run.state.clientLog.read() : [];
   const inspect = async (copy: Copy) =>
@@ -104,6 +109,7 @@ function classifyFailure(
 ): Partial<Outcome> {
   const isAskedFor = isRequested(options, copy);
   if (isAskedFor && copy.record === undefined) return { findings: [stopConnecting(copy, error)] };
+  // The host was reached, so the fault to report is that `certificates.clients` lacks the copy's client.
   if (isUnlisted(run.profile, copy) && connections.has(copy.host))
     return { warnings: [warnOfUnlistedClient(run, copy)] };
   if (needsUpdate) return { warnings: [warnOutdated(run, copy, error)] };
@@ -118,7 +124,8 @@ function classifyInspection(
   allInspections: readonly Inspection[],
 ): Partial<Outcome> {
   const { copy, isNew, hasNewSettings } = inspection;
-  // `keepsSettings`: the clients' files depend on settings of the profile that this run does not apply.
+  // `keepsSettings`: the clients' files depend on settings of the profile that this run does not apply. Such a
+  // copy is left as it is.
   if (plan.keepsSettings && (isNew || hasNewSettings)) return {};
   const isAskedFor = isRequested(options, copy);
   if (!isNew && !isAskedFor) return { inspections: [inspection] };
@@ -130,6 +137,6 @@ function classifyInspection(
   const blocker = findings.find(isStop);
   if (blocker === undefined) return { findings, inspections: [inspection] };
   if (isAskedFor) return { findings };
-  // A run for another purpose goes on without this host.
+  // A run for another purpose goes on without this host. `isUnmet`: part of the profile is then not in effect.
   return { warnings: [{ ...blocker, severity: 'warn', isUnmet: true }] };
 }
