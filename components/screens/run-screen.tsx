@@ -105,6 +105,7 @@ export function RunScreen(props: RunScreenProps): ReactNode {
       questionToReopen.current = to;
     };
     const onChange = canChange ? changeTo : undefined;
+    // `consent`: by default, a typed password is tried on the other hosts too.
     return <PromptScreen prompt={question} onChange={onChange} consent={{ isForAll: true }} note={progress.preface} />;
   }
   if (failure.page !== undefined) return failure.page;
@@ -121,6 +122,7 @@ export function RunScreen(props: RunScreenProps): ReactNode {
   const stopPrompt = asksToStop && [BLANK, paragraph(STOP_QUESTION, columns - 2, { indent: 1 })];
   if (isLogShown) return renderLogFrame(view, addEvidence(progress.log, result?.error), stopPrompt);
   const status = renderRunStatus(view);
+  // Only a run that follows the wizard has `canChange`, and only such a run shows the wizard's stages above its title.
   return (
     <Frame
       key="run"
@@ -206,9 +208,9 @@ function useRun(start: RunScreenProps['start'], stop: AbortController, isPromptO
         redraw((count) => count + 1);
       }, BATCH_MS);
     };
-    void start(emit, stop.signal).then((outcome) => {
+    void start(emit, stop.signal).then((runResult) => {
       endedAt.current = performance.now();
-      setResult(outcome);
+      setResult(runResult);
     });
     return () => clearTimeout(timer);
   }, []);

@@ -16,7 +16,7 @@ export interface HealthSourceOptions extends ReportOptions {
   title: string;
   endpoints: readonly Endpoint[];
   credentials: TlsCredentials;
-  /** Members may still serve clients without TLS only, as in an adopted cluster. */
+  /** Plain HTTP is tried too, because the members of an adopted cluster may not have TLS yet. */
   plain?: boolean;
   /** By endpoint name: dials through the host's SSH connection, for endpoints without a direct route. */
   dialers?: ReadonlyMap<string, Dial>;
@@ -40,10 +40,11 @@ export function createHealthSource(options: HealthSourceOptions): HealthSource {
         timeouts: options.timeouts,
       }),
   );
-  const { expected } = options;
+  const { expected: profileMembers } = options;
   const sampler = new Sampler(links);
   const peers = new PeerWatcher(links, options);
   let members: EtcdMember[] | undefined;
+  // Assumed until a member says otherwise, so that the report does not warn without an answer.
   let usesAuth = true;
   let sampleCount = 0;
   let pendingReport: Promise<ClusterHealth> | undefined;
@@ -55,10 +56,11 @@ export function createHealthSource(options: HealthSourceOptions): HealthSource {
     );
     const isListDue = hasUnknownMember || sampleCount++ % SAMPLES_PER_MEMBER_LIST === 0;
     if (isListDue) members = (await askMember(links, (client) => client.members()))?.members ?? members;
-    // Authentication matters only if the profile limits clients' access. While it is off, every sample checks again.
+    // Authentication matters only if the profile limits clients' access; only then is `enableLimits` set. While
+    // authentication is off, every sample checks again.
     if (options.enableLimits !== undefined && (isListDue || !usesAuth))
       usesAuth = (await askMember(links, (client) => client.usesAuth())) ?? usesAuth;
-    const namedSamples = samples.map((sample) => withMemberName(sample, members, expected !== undefined));
+    const namedSamples = samples.map((sample) => withMemberName(sample, members, profileMembers !== undefined));
     const faults = await peers.update(namedSamples);
     return buildHealthReport(options, { samples: namedSamples, members, usesAuth, ...faults }, extras);
   };

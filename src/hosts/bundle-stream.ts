@@ -1,6 +1,6 @@
 /**
  * Packs a `FileBundle` into the tar stream that scripts/put.sh unpacks on the host. The stream holds the checksums, a
- * manifest of tab-separated instructions, and the files.
+ * manifest of tab-separated instructions, and the files. The head of put.sh defines the manifest's lines.
  */
 
 import { posix } from 'node:path';
@@ -61,6 +61,7 @@ export async function buildBundleStream(bundle: FileBundle): Promise<Buffer> {
       }
     }
   });
+  // `end` closes the last set, not the manifest.
   manifest.push(['end']);
   for (const path of bundle.remove ?? []) {
     checkFileName(path);
@@ -131,6 +132,7 @@ function checkPath(path: string): string {
 /** Plain ASCII of at most 80 characters: longer or other names need tar extensions that busybox does not read. */
 function checkFileName(path: string): string {
   const name = posix.basename(checkPath(path));
+  // put.sh reserves these names for its temporary folders and for the versions of a folder.
   const isValid = /^[\x20-\x7e]{1,80}$/.test(name) && !/^(\.etcd-wizard\..*|\.current|\.versions)$/.test(name);
   assertValid(isValid, path, t`is not a valid file name on a host: use at most 80 printable ASCII characters`);
   return name;

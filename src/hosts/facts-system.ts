@@ -11,6 +11,7 @@ export function parseAddresses(records: readonly FactRecord[]): HostFacts['addre
   // DHCP leases, as "index:2" or "name:eth0". The addresses come from `ip`, or else from `ifconfig`.
   const leases = new Set(records.filter(({ key }) => key === 'lease').map(({ fields }) => fields.join(':')));
   const addresses = listLines(records, 'ip').flatMap((line) => {
+    // "2: eth0    inet 10.0.11.1/24 … dynamic"
     const [, index, name = '', family, address] = /^(\d+): +(\S+) +(inet6?) +([0-9a-fA-F.:]+)/.exec(line) ?? [];
     if (address === undefined) return [];
     const [device = name] = name.split('@');
@@ -21,6 +22,7 @@ export function parseAddresses(records: readonly FactRecord[]): HostFacts['addre
   if (addresses.length > 0) return addresses;
   let device = '';
   return listLines(records, 'ifconfig').flatMap((line) => {
+    // An unindented line names the device. Its addresses follow as "inet 10.0.11.1" or "inet addr:10.0.11.1".
     device = /^([^\s:]+)/.exec(line)?.[1] ?? device;
     const [, family, address] = /(inet6?) (?:addr: ?)?([0-9a-fA-F.:]+)/.exec(line) ?? [];
     const dynamic = family === 'inet' && leases.has(`name:${device}`);
@@ -31,20 +33,24 @@ export function parseAddresses(records: readonly FactRecord[]): HostFacts['addre
 export function parseListeners(records: readonly FactRecord[]): Listener[] {
   const parseListener = (local: string, process?: string, pid?: string): Listener[] => {
     const [, full, port] = /^(.*):(\d+)$/.exec(local) ?? [];
+    // Drops the interface and the brackets, as in "[fe80::1]%eth0".
     const address = full?.replace(/%\S+$/, '').replace(/^\[|\]$/g, '');
     return address ? [{ address, port: Number(port), process, pid: pid ? Number(pid) : undefined }] : [];
   };
   const ss = listLines(records, 'ss').flatMap((line) => {
+    // 'LISTEN 0 4096 10.0.11.1:2379 0.0.0.0:* users:(("etcd",pid=812,fd=7))'
     const [state, , , local = ''] = line.split(/\s+/);
     const [, process, pid] = /users:\(\("(.{0,64}?)",pid=(\d+)/.exec(line) ?? [];
     return state === 'LISTEN' ? parseListener(local, process, pid) : [];
   });
   const netstat = listLines(records, 'netstat').flatMap((line) => {
+    // "tcp 0 0 10.0.11.1:2379 0.0.0.0:* LISTEN 812/etcd"
     const [protocol = '', , , local = ''] = line.split(/\s+/);
     const [, pid, process] = /LISTEN\s+(\d+)\/(.*)$/.exec(line.trimEnd()) ?? [];
     return protocol.startsWith('tcp') ? parseListener(local, process, pid) : [];
   });
   const kernel = listLines(records, 'proctcp').flatMap((line) => {
+    // "0: 0100007F:094B …" is 127.0.0.1:2379.
     const [, hex = '', port] = /^\s*\d+: ([0-9A-F]{8}|[0-9A-F]{32}):([0-9A-F]{4}) /.exec(line) ?? [];
     return port === undefined ? [] : [{ address: parseKernelAddress(hex), port: Number.parseInt(port, 16) }];
   });
@@ -164,6 +170,7 @@ export function parseEtcdProcesses(records: readonly FactRecord[], hostNow: numb
     );
     const toAbsolutePath = (path: string) => posix.resolve(cwd?.startsWith('/') ? cwd : '/', path);
     const config = readFlag(argv, 'config-file') ?? environment.ETCD_CONFIG_FILE;
+    // A container's configuration file is reported under the process ID, and a host's under ''.
     const text = texts.find(
       ({ path, inside }) => config && path === toAbsolutePath(config) && inside === (container ? pid : ''),
     );
@@ -237,6 +244,7 @@ export function parsePackage(records: readonly FactRecord[]): HostFacts['package
     reportedManager === 'apt' || reportedManager === 'apk' || reportedManager === 'dnf' ? reportedManager : 'none';
   if (manager === 'apk') return { manager, ...parseApkPackage(records) };
   const [name = 'etcd', , version] = findInstalled(records, /^etcd/) ?? [];
+  // dpkg's state "config-files": the package was removed, but not purged.
   const canBePurged = listLines(records, 'installed').some((line) => line.startsWith('etcd-server\tconfig-files\t'));
   return {
     manager,
@@ -269,6 +277,7 @@ function parseApkPackage(records: readonly FactRecord[]): Omit<HostFacts['packag
     name: 'etcd',
     ...(installed && { installed }),
     ...(candidate && { candidate }),
+    // `optional`: Alpine's separate package etcd-utl is installed, or would be.
     ...((installedVersions.has('etcd-utl') || changes.has('etcd-utl')) && { optional: true as const }),
   };
 }
@@ -280,11 +289,13 @@ function parseAvailable(
 ): Omit<HostFacts['package'], 'manager'> {
   if (manager === 'dnf') return parseDnfPackage(listLines(records, 'dnfavailable'));
   let name: string | undefined;
+  // `apt-cache policy` prints "etcd-server:", and below it "  Candidate: 3.5.16-4".
   for (const line of listLines(records, 'policy')) {
     name = /^(\S+):$/.exec(line)?.[1] ?? name;
     const candidate = /^ +Candidate: (\S+)$/.exec(line)?.[1];
     if (name !== undefined && candidate !== undefined && candidate !== '(none)') return { name, candidate };
   }
+  // `none` means that the repositories have no etcd. Only a host with package lists can tell.
   return records.some(({ key }) => key === 'lists') ? { none: true } : {};
 }
 
@@ -293,6 +304,7 @@ function parseAvailable(
  * for", "Ignoring repositories"). If architectures have different versions, the latest one comes last.
  */
 function parseDnfPackage(lines: readonly string[]): Pick<HostFacts['package'], 'name' | 'candidate' | 'none'> {
+  // The facts script prints each package as "@etcd VERSION", and then "@end" with the exit status of dnf.
   const [, name, candidate] = lines.map((line) => /^@(etcd) (\d\S*)$/.exec(line)).findLast(Boolean) ?? [];
   if (name !== undefined) return { name, candidate };
   const lacksMetadata = lines.some((line) => !line.startsWith('@') && /cache|ignoring|error|fail/i.test(line));
@@ -304,10 +316,12 @@ const FIREWALLS = ['firewalld', 'ufw', 'nftables', 'iptables'] as const;
 /** The values are validated strictly, because they end up in commands that the user pastes. */
 export function parseFirewall(records: readonly FactRecord[]): Partial<HostFacts> {
   const firewall = FIREWALLS.find((name) => listLines(records, 'firewall').includes(name));
+  // A firewalld zone, followed by its interfaces or sources: "public eth0 wlan0".
   const zones = listLines(records, 'firewallzone').flatMap((line) => {
     const [zone = '', ...bindings] = line.split(' ');
     return /^\w[\w-]*$/.test(zone) ? bindings.map((binding) => ({ zone, binding })) : [];
   });
+  // An nftables chain that drops or rejects packets, as family, table and name: "inet filter input".
   const chains = listLines(records, 'firewallchain').filter((each) => /^(?:inet|ip6?)(?: \w[\w.-]*){2}$/.test(each));
   return {
     firewall,

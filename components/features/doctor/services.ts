@@ -71,12 +71,15 @@ export const GUIDED_FIELDS = [
   ...ENDPOINT_FIELDS.filter(({ id }) => id !== 'ssh'),
 ];
 
-/**
- * A cluster without a profile; without logins and endpoints, the member on this computer.
- * isGuided: the files are optional, and not under test. pasted: the text that the user started from.
- * instance: the cluster that was chosen on a host with several.
- */
-export type TypedTarget = EndpointsTarget & { isGuided?: true; pasted?: string | undefined; instance?: string };
+/** A cluster without a profile; without logins and endpoints, the member on this computer. */
+export type TypedTarget = EndpointsTarget & {
+  /** The CA file, certificate and key are optional, and not under test. */
+  isGuided?: true;
+  /** The text that the user started from. */
+  pasted?: string | undefined;
+  /** The cluster that was chosen on a host with several. */
+  instance?: string;
+};
 
 export type ClusterTarget = { profile: string } | TypedTarget;
 
@@ -97,7 +100,7 @@ export interface DoctorReport {
   commands: CommandGroup[];
   /** For each port, which TLS handshakes between the hosts have worked. */
   matrices: Matrix[];
-  /** What was found on the cluster, for its fix and for inspecting again. */
+  /** What was found on the cluster, for its fix and for inspecting again. `clients` are on the members' hosts. */
   inspection?: { evidence: Evidence; diagnosis: Diagnosis; clients?: (ClientConfigFile & { login: string })[] };
   /** The run that can fix the findings after the user has confirmed its plan, and what it does. Default: a replay. */
   fix?: { profile: string; operation?: AppOperation; text?: string; choice?: FixChoice } | undefined;
@@ -113,14 +116,15 @@ export interface DoctorReport {
   adoption?: { login: string; caKeys: string[] } | undefined;
   /** Pages of the saved cluster that fix findings, with the member that has to be replaced, removed or added. */
   opens?: readonly { page: 'members' | 'restore'; member: string | undefined }[];
-  /** Hosts of the saved cluster are off or were reinstalled. Its choices come before the report. */
+  /** Hosts of the saved cluster are off or were reinstalled. The recovery screen is shown before the report. */
   recovery?: Recovery | undefined;
   /** Of a pasted text or a symptom: the cluster that it is about. */
   cluster?: ClusterChoice;
   /** The pasted text shows a fault, and not only harmless messages. */
   showsFault?: boolean;
   /**
-   * The saved cluster or the endpoints that the pasted text names. A script that pipes its answers can check no other.
+   * What the app offers to check next: the saved cluster or the endpoints that the pasted text names, or else the
+   * default target. A script that pipes its answers can check no other.
    */
   inspectable?: { profile: string } | EndpointsTarget;
   /** Logins for the members that were not checked. They are used only if the user asks for it. */
@@ -189,6 +193,7 @@ export interface RepairHooks {
 }
 
 export interface RepairEnd {
+  /** `undone`: an undo has succeeded. `partly`: it is incomplete. `refused`: it has changed nothing. */
   outcome: 'repaired' | 'declined' | 'nothing' | 'failed' | 'undone' | 'partly' | 'refused';
   /** The cluster as it is now. It begins with what is left for the user to do. */
   report: DoctorReport;
@@ -244,7 +249,7 @@ export interface TestedClient {
   profile?: string | undefined;
   /** What decides the next step. Absent after a repair. */
   result?: ClientResult | undefined;
-  /** Set if the test failed differently from the pasted error. Its question comes before the report. */
+  /** Set if the test failed differently from the pasted error. The user is asked about that before the report. */
   mismatch?: Mismatch | undefined;
   /** The URLs that it dials. */
   endpoints?: readonly string[];
@@ -252,6 +257,7 @@ export interface TestedClient {
 
 /** What was given as a client's settings turned out to be etcd's own. */
 export interface MemberSettings {
+  /** The text that was given. */
   settings: string;
   result: ClientResult;
 }

@@ -20,7 +20,8 @@ const RELEASE = /"etcd-version\\?": ?\\?"(\d+\.\d+\.\d+)|\betcd Version: (\d+\.\
 
 /**
  * Finds the release that logged a line: the last one that the same log names before it, else the inspected member's,
- * else one that the pasted text names. `isOwn` is false in the last case.
+ * else one that the pasted text names. `isCertain` is false in the last case. For a repeated line, its last occurrence
+ * (`lastAt`) counts.
  */
 function findRelease({ host, at, lastAt = at }: LogLine, evidence: Evidence, faults: readonly KnownFault[]) {
   const logged = evidence.lines.flatMap((line) => {
@@ -30,9 +31,12 @@ function findRelease({ host, at, lastAt = at }: LogLine, evidence: Evidence, fau
   });
   const member = findMember(evidence, host ?? '');
   const memberRelease = logged.at(-1) ?? (member && getEtcdVersion(member));
-  const named = evidence.source === 'lines' ? listBlamedReleases(evidence) : [];
-  const release = memberRelease ?? named.find((each) => faults.some((fault) => isAffected(fault, each))) ?? named[0];
-  return release === undefined ? undefined : { release, isOwn: memberRelease !== undefined };
+  const pastedReleases = evidence.source === 'lines' ? listBlamedReleases(evidence) : [];
+  const release =
+    memberRelease ??
+    pastedReleases.find((each) => faults.some((fault) => isAffected(fault, each))) ??
+    pastedReleases[0];
+  return release === undefined ? undefined : { release, isCertain: memberRelease !== undefined };
 }
 
 /** The remedy for a bug that has damaged the data: a newer release does not start on that data either. */
@@ -58,7 +62,7 @@ export const detectFaultyRelease = (evidence: Evidence): Observation[] =>
     const found = faults.length === 0 ? undefined : findRelease(line, evidence, faults);
     const fault = faults.find((each) => found !== undefined && isAffected(each, found.release));
     if (found === undefined || fault === undefined) return [];
-    const { release, isOwn: isReleaseCertain } = found;
+    const { release, isCertain: isReleaseCertain } = found;
     return {
       ...citeLine(line),
       title: fault.leavesDamage
@@ -66,7 +70,9 @@ export const detectFaultyRelease = (evidence: Evidence): Observation[] =>
         : t`etcd {release} has a known bug; your data and settings are not the cause`,
       ...(fault.leavesDamage && { ...REPLACE_MEMBER }),
       text: [t`etcd ${release} has a known bug: ${fault.harm}`, quoteLine(line)],
+      // `isOwn`: etcd or its client logged the line about what it saw itself.
       certainty: line.isOwn && isReleaseCertain ? 'proved' : 'likely',
+      // These fill {release} and {better} in the title and the instructions.
       values: { release, better: findNewestPatch(release) ?? release },
     };
   });
@@ -128,6 +134,7 @@ export const detectMessageFault = memoize((evidence: Evidence) =>
     // Without an affected release, the bug counts only if no release is known and nothing else logs this message.
     if (release === undefined && (known.length > 0 || fault.isUnique !== true)) return [];
     const isFixed = Object.values(fault.affected).some(([, fixedPatch]) => fixedPatch !== undefined);
+    // If the release is unknown, the text lists the faulty ones. It names none for a bug that was never fixed.
     const named = release ?? (isFixed ? listFaultyReleases(fault).join(', ') : undefined);
     return {
       ...(release !== undefined && {

@@ -47,6 +47,7 @@ export function selectFix(
   ruleRemedy?: Remedy,
 ): Pick<Finding, 'fix' | 'withProfile'> {
   const { hasQuorum, isMajorityGone, isNotSetUp, platforms } = situation;
+  // `hasQuorum` is undefined if it is unknown. The usual remedy then applies.
   const withoutQuorum = hasQuorum === false;
   // Members that run but have no leader yet are not a lost majority.
   const withoutMajority = withoutQuorum && isMajorityGone !== false;
@@ -66,6 +67,8 @@ export function selectFix(
   const instructions = listInstructions(remedy).flatMap((step) => nameRemotes(step, situation));
   const commands = resolveCommands(remedy, service);
   if (member.notRunning !== undefined && lacksRestart(commands, service)) commands.push(service.restart);
+  // The last argument of `selectSteps` chooses the form of the check that replaces a step with an unknown
+  // precondition: prose, a manual command, or a command for a cluster with a profile.
   const words = selectSteps(instructions, situation, 'words');
   const procedure = findProcedure([...instructions, ...commands], situation);
   const fix: SelectedFix = {
@@ -98,6 +101,7 @@ export function selectFix(
 
 /** A member that exited for lack of permissions stays down after they are corrected. */
 function lacksRestart(commands: readonly RemedyStep[], { restart }: Service): boolean {
+  // The restart command is '' if the service manager is unknown or has none.
   if (restart === '' || commands.includes(restart)) return false;
   return commands.some((each) => typeof each === 'string' && /\bch(?:own|mod) /.test(each));
 }
@@ -119,6 +123,7 @@ function mergeRemedies(ruleRemedy: Remedy, usual: Remedy): Remedy {
 function nameRemotes(step: RemedyStep, { remotes }: Situation): RemedyStep[] {
   const text = getStepText(step);
   if (typeof text !== 'string' || !text.includes('{remotes}')) return [step];
+  // Braces are removed, so that logged text is not taken for a placeholder when the other values are filled in.
   const remoteHosts = remotes.filter((remote) => !isLoopback(remote)).map((remote) => remote.replace(/[{}]/g, ''));
   if (remoteHosts.length === 0) return [];
   return [
@@ -158,6 +163,7 @@ export const listPages = (findings: readonly Finding[]) =>
 export function fixWithProfile({ withProfile, fix, ...finding }: Finding, profileArg: string): Finding {
   const { words, commands } = withProfile ?? fix;
   const member = getMember(finding) ?? 'NAME';
+  // "PROFILE NAME" becomes the profile and the member. A NAME elsewhere in the command stays.
   const fill = (command: string): string =>
     command.replace(/\bPROFILE(?: NAME\b)?/g, (text) => (text === 'PROFILE' ? profileArg : `${profileArg} ${member}`));
   return { ...finding, fix: { ...fix, words, commands: commands.map(fill) } };

@@ -24,7 +24,9 @@ function hasExpired({ members }: AdoptedCluster, flags: readonly string[], now: 
 
 /** @returns undefined if the members serve, and can be managed as they are */
 export function findFirstRepair(cluster: AdoptedCluster, profile: Profile, now: number): FirstRepair | undefined {
+  // `ca` is absent for a cluster without TLS.
   if (!cluster.isRecovered || cluster.ca === undefined) return undefined;
+  // `failed` lists the members that do not serve, and whose hosts could not be read.
   if (cluster.members.length < getQuorum(cluster.members.length + cluster.failed.length))
     return {
       kind: 'rescue',
@@ -45,6 +47,7 @@ export function findFirstRepair(cluster: AdoptedCluster, profile: Profile, now: 
   });
   if (!usesVault && hasExpired(cluster, Object.values(TRUST_FLAGS), now))
     return replaceCa(t`The CA has expired.`, false);
+  // `client` is this computer's certificate. It is absent if no valid one was found or could be issued.
   const lacksClientCertificate = cluster.client === undefined;
   if (!canSign && (hasExpiredCertificates || lacksClientCertificate))
     return replaceCa(t`The certificates have expired, and the CA’s key is not on the hosts.`);

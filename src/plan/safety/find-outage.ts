@@ -62,6 +62,7 @@ export function listPresentVoters({ present, hosts, input: { profile } }: Cluste
       return view?.name ?? (entry.name || formatMemberId(entry.id));
     });
   }
+  // `current` is a host's present etcd settings. They count only if they were written for this cluster.
   const configuredMembers = hosts
     .filter(({ configuredCluster }) => configuredCluster === profile.name)
     .flatMap(({ current }) => current?.ETCD_INITIAL_CLUSTER?.split(',') ?? [])
@@ -82,8 +83,8 @@ const listRunning = ({ present, hosts }: ClusterView): string[] => [
  * Whether the host still runs a member whose data this plan replaces. The host view lists that process as a foreign
  * etcd.
  */
-export const runsReplacedMember = ({ returns, foreign, layout }: HostView): boolean =>
-  returns && foreign.some(({ dataDir }) => dataDir === layout.dataDir);
+export const runsReplacedMember = ({ returns: replacesOwnMember, foreign, layout }: HostView): boolean =>
+  replacesOwnMember && foreign.some(({ dataDir }) => dataDir === layout.dataDir);
 
 /**
  * The hosts that could not be inspected, if no member answers either. Their members may be running, so they count
@@ -95,8 +96,8 @@ function listUninspected({ present, hosts, input: { profile } }: ClusterView): s
 }
 
 /**
- * Groups the actions that run at the same time. In each round, the hosts without a start go together, then the others
- * one by one. In a cluster without a quorum, round 1 runs on all hosts at once.
+ * Groups the actions that run at the same time. In each round, the hosts whose member is not started or restarted
+ * go together, then the others one by one. In a cluster without a quorum, round 1 runs on all hosts at once.
  */
 function listBatches({ state }: ClusterView, actions: readonly Action[]): Action[][] {
   return listRounds(actions).flatMap(([round, all]) => {
@@ -130,7 +131,7 @@ function stopsMember(action: Action): boolean {
     case 'files':
       return action.whileStopped === true;
     case 'mend':
-      // A fix of file owners may have to stop the member.
+      // A fix of file owners may have to stop the member. `owners.stop` has the commands for that.
       return action.owners !== undefined && action.owners.stop.length > 0;
     default:
       return false;

@@ -11,7 +11,10 @@ import { findField, normalizeTitle } from './titles.ts';
 import type { HostList, ListReader } from './types.ts';
 import { findAddresses, isAddressLike } from './words.ts';
 
-/** `name: pi1`, `"ip" = "10.0.11.1"`, `Host pi1`, `option ip '10.0.11.1'`, `dhcp.@host[0].ip='10.0.11.1'`. */
+/**
+ * `name: pi1`, `"ip" = "10.0.11.1"`, `Host pi1`, `option ip '10.0.11.1'`, `dhcp.@host[0].ip='10.0.11.1'`. The setting's
+ * name is captured as `title` in an assignment (`=` or `: `), and otherwise as `word`.
+ */
 const SETTING =
   /^(?:option |set )?\s*(?:(?<path>[\w.@[\]-]{1,80})\.)?["']?(?:(?<title>[\p{L}\d][\p{L}\d _-]{0,40})["']?\s*(?:=|:(?=\s|$))|(?<word>[\p{L}\d][\p{L}\d_-]{0,40})["']?(?:\s|:|$))\s*(?<value>.*)$/u;
 
@@ -19,6 +22,7 @@ const SETTING =
 const MAX_LENGTH = 512;
 
 interface Group {
+  /** By normalized name: the settings that `findField` knows as a field of a host, such as its name or address. */
   values: Record<string, string>;
   line: number;
   /** The title of its block. It serves as the host's name, unless other blocks have the same title. */
@@ -27,7 +31,10 @@ interface Group {
   details?: Record<string, string>;
 }
 
-/** Rewrites XML elements and INI sections as settings and blocks in braces, without changing the number of lines. */
+/**
+ * Rewrites XML elements and INI sections as settings and blocks in braces, without changing the number of lines:
+ * `<ip>x</ip>` becomes `ip: x;`, `<host>` and `[nodes.host]` become `host {`, and `</host>` becomes `}`.
+ */
 const toBlocks = (line: string): string =>
   line
     .replace(/<!\[CDATA\[|\]\]>/g, '')
@@ -151,8 +158,9 @@ function toList(groups: readonly Group[]): HostList | undefined {
     };
   });
   // DHCP leases (with a MAC) and ~/.ssh/config (Host with HostName) list all kinds of devices, which makes them a
-  // "survey".
+  // "survey". An "inventory" is a list of hosts that someone maintains.
   const isSurvey = hosts.some(({ values, details }) => details?.mac || (values.host && values.hostname));
+  // A proxy under a pattern such as `Host *` is not applied to the listed hosts, so the user gets a note.
   const hasSharedProxy = groups.some(
     (each) => (each.values.proxyjump ?? each.details?.proxycommand) && /[*?]/.test(each.values.host ?? ''),
   );

@@ -51,7 +51,7 @@ function detectClusterIdMismatch(evidence: Evidence): Observation[] {
   const membersToCompare = isMismatchLogged ? members.filter(hasKnownSettings) : foundingMembers;
   const membersWithData = members.filter((member) => hasKnownSettings(member) && isInitialised(member) === true);
   // No new cluster is being formed if a starting member is already listed as started (it lost its data), or lists no
-  // other member.
+  // other member. `checkNewMember` returns a cause's id and its text.
   const isNewCluster = foundingMembers.every(
     (member) =>
       parseInitialCluster(member).length > 1 && checkNewMember(member, evidence)?.[0] !== 'already-bootstrapped',
@@ -87,6 +87,7 @@ function describeOldData(
 
 function describeDifferentIds(ids: MemberValues, members: readonly MemberEvidence[]): Observation {
   const minority = listMinority(ids);
+  // If all members count as the minority, no ID prevails, and no member's data is singled out.
   const minorityWithData = minority.length === members.length ? [] : minority.filter(({ dataDir }) => dataDir?.hasWal);
   // Every member is healthy, but lacks another one in its member list: these are separate, working clusters.
   const areSeparateClusters = ids.every(
@@ -222,6 +223,7 @@ const SETTINGS = {
   folder: buildSettingPattern('data-dir'),
 };
 
+/** Errors of clients that the mismatch explains. */
 const FOLLOW_UP_ERROR = /no endpoints available|cluster is unavailable|no leader|timed out|deadline exceeded/;
 
 /** The distinct values of --name, --initial-cluster and its token in pasted start commands; --data-dir if all agree. */
@@ -238,11 +240,13 @@ function readStarts({ lines }: Evidence): Starts | undefined {
     unique(
       lines.flatMap(({ raw }) => [...raw.matchAll(SETTINGS[setting])].flatMap(({ groups }) => groups?.value ?? [])),
     );
+  // Only literal NAME=URL lists can be compared, not those with shell variables. Their order does not matter.
   const lists = unique(
     find('list')
       .filter((list) => list.includes('=') && !list.includes('$'))
       .map((list) => list.split(',').toSorted().join()),
   );
+  // A --name that no list has may belong to another program, such as docker.
   const names = find('name').filter((name) => lists.some((list) => `,${list}`.includes(`,${name}=`)));
   const [folder, ...others] = find('folder');
   if (names.length < 2 || find('state').includes('existing')) return undefined;
@@ -270,6 +274,7 @@ function buildFreshStartRemedy(
 /** Uses the members' start commands to decide between different settings and old data. */
 const detectEarlierStart: Check = inPastedText((evidence) => {
   const mismatchLines = evidence.lines.filter(({ raw }) => /cluster[- ]ID mismatch/i.test(raw));
+  // The user's own words (`isProse`) are not quoted as a log line.
   const logged = mismatchLines.find(({ isProse }) => isProse !== true);
   const starts = mismatchLines.length > 0 ? readStarts(evidence) : undefined;
   if (starts === undefined) return [];
@@ -319,6 +324,7 @@ export const clusterIdMismatch: Cause = {
     detectRestoredCluster,
     detectEarlierStart,
   ],
+  // This cause's rank among the consequences of each event that the user may mention; 1 is the likeliest.
   suggestedBy: { restored: 4, 'host-remade': 3, 'disk-lost': 3 },
   instructions: [
     t`Check that --initial-cluster and --initial-cluster-token are identical on all hosts. Also check which member has an old data directory ("the server is already initialized as member before" in its log).`,

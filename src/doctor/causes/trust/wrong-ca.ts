@@ -93,13 +93,15 @@ const detectMissingTrustedCa = forEachMember((member, { members }) =>
  * system's, so a logged rejection must confirm the fault.
  */
 const detectMissingPeerCa = forEachMember((member, evidence) => {
+  // Pasted text (the source 'lines') cannot prove that a flag is unset. With --peer-auto-tls, no CA file is needed.
   if (evidence.source === 'lines' || !hasKnownSettings(member) || hasAutoTls(member, 'peer')) return [];
   // With --peer-client-cert-auth, `detectMissingTrustedCa` reports it.
   if (getSettingValue(member, 'peer-trusted-ca-file') !== '' || isFlagOn(member, 'peer-client-cert-auth')) return [];
-  const dialed = evidence.members.flatMap((other) => (other === member ? [] : getPeerUrls(member, other)));
-  if (dialed.length > 0 && dialed.every(({ scheme }) => scheme === 'http')) return [];
+  const dialedUrls = evidence.members.flatMap((other) => (other === member ? [] : getPeerUrls(member, other)));
+  if (dialedUrls.length > 0 && dialedUrls.every(({ scheme }) => scheme === 'http')) return [];
   const rejection = evidence.lines.find(({ host, remote = '', port, error }) => {
     if (port !== 'peer') return false;
+    // Either this member logs that it rejects a peer, or the peer logs the alert that this member has sent.
     if (host === member.name) return UNKNOWN_AUTHORITY.test(error);
     return findMemberAt(evidence, remote) === member && /remote error: tls: (?:bad|unknown) certificate/.test(error);
   });
@@ -153,6 +155,7 @@ export const wrongCa: Cause = {
   ],
   ruledOutBy: [chainIsVerified, refusingMemberIsHealthy],
   blocksRequests: true,
+  // This cause's rank among the consequences of each event that the user may mention; 1 is the likeliest.
   suggestedBy: { 'host-remade': 6, 'certificates-changed': 1, 'member-added': 7 },
   leadsTo: ['no-existing-cluster'],
   instructions: [

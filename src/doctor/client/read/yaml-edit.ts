@@ -1,7 +1,12 @@
-/** Builds the splices that add settings to a YAML map or list, in the style of the text around them. */
+/**
+ * Builds the splices that add settings to a YAML map or list, in the style of the text around them.
+ *
+ * A node's `start` is the offset of its key, if it has one, and `at` that of its value. A splice either replaces a span
+ * (`context` is the text that the user is shown), or adds lines below the one that contains the offset `after`.
+ */
 
 import { Document, visit as visitYaml } from 'yaml';
-import { join } from './edit.ts';
+import { join as joinIfAllPossible } from './edit.ts';
 import { getLead, type Source, type Splice, slice } from './source.ts';
 import type { YamlNode } from './yaml.ts';
 import { getChild } from './yaml.ts';
@@ -11,9 +16,11 @@ const getColumn = (source: Source, offset: number): string => ' '.repeat(getLead
 
 /** Writes data as an indented block. Each item of a list gets one line, which keeps a fix short. */
 function toBlock(data: unknown, indent: string): string {
+  // With YAML 1.1, strings such as "yes" and "on" get quotes, so that no parser takes them for booleans.
   const document = new Document(data, { version: '1.1' });
   visitYaml(document, {
     Map(key, map) {
+      // A list item's key is its index.
       map.flow = typeof key === 'number';
     },
   });
@@ -59,7 +66,9 @@ export function addYaml(source: Source, node: YamlNode, data: object): Splice[] 
  */
 export function overrideYaml(source: Source, node: YamlNode, data: object): Splice[] | undefined {
   const toFlow = (entries: object) => JSON.stringify(entries).slice(1, -1).replaceAll('":"', '": "');
+  // A node that comes through a merge key (`<<`) has no text of its own here: it stands in the anchor.
   if (node.isMerged) return undefined;
+  // `alias` is the span of `*name`. It becomes `{<<: *name, "key": "value"}`, which can override only scalars.
   if (node.alias !== undefined) {
     if (node.kind !== 'map' || Object.values(data).some((value) => typeof value === 'object')) return undefined;
     return [{ ...node.alias, text: `{<<: ${slice(source, node.alias)}, ${toFlow(data)}}` }];
@@ -72,13 +81,13 @@ export function overrideYaml(source: Source, node: YamlNode, data: object): Spli
     else if (child?.alias && !child.isMerged) parts.push([{ ...child.alias, text: JSON.stringify(value) }]);
     else rest[key] = value;
   }
-  if (Object.keys(rest).length === 0) return join(parts);
+  if (Object.keys(rest).length === 0) return joinIfAllPossible(parts);
   const merge = getChild(node, '<<');
-  if (merge === undefined) return join([...parts, addYaml(source, node, rest)]);
+  if (merge === undefined) return joinIfAllPossible([...parts, addYaml(source, node, rest)]);
   // The new keys go after the merge key, because in Go's parser that overrides the keys before it.
   const { start, end } = merge;
   const added = node.isFlow
     ? { start: end, end, text: `, ${toFlow(rest)}`, context: { start, end } }
     : { after: end - 1, text: toBlock(rest, getColumn(source, start)) };
-  return join([...parts, [added]]);
+  return joinIfAllPossible([...parts, [added]]);
 }

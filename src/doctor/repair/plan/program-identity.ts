@@ -32,14 +32,20 @@ export function findGainedIdentity(fix: ClientFix): Identity | undefined {
  * Whether the fix may give the client a key that it cannot read now: by opening a key or a folder, or by copying a key.
  */
 function opensKey({ test, opened, commands, change }: ClientFix): boolean {
-  // `opened` lists the files and folders whose owner or mode the fix changes.
+  // A file's `key` is the private key in it, and its `target` is its path with links resolved.
   const publicFiles = Object.values(test.files).filter(({ key }) => key === undefined);
   const isPublic = (path: string) => publicFiles.some((file) => (file.target ?? file.path) === path);
+  // `opened` lists the files and folders whose owner or mode the fix changes.
   if (!opened.every(isPublic)) return true;
+  // The commands create the files in `change`. A copy of the certificate's file may contain the key too.
   return commands.length > 0 && (change.key ?? change.certificate) !== undefined && !canReadKey(test);
 }
 
-/** The identity of a nearby certificate that the fix switches the client to, unless that is the client's own. */
+/**
+ * The identity of a certificate that the fix switches the client to, from the folders of its configured files
+ * (`nearby`). Undefined if that certificate is the client's own, or a saved cluster has just installed it for this
+ * client (`isInstalled`).
+ */
 export function findBorrowedIdentity({ test, change, isInstalled }: ClientFix): Identity | undefined {
   const configuredFiles = Object.values(test.files);
   const file = test.nearby.find(({ path }) => path === change.certificate);

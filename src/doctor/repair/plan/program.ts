@@ -62,8 +62,10 @@ function startChange(failing: FailingClient): ProgramChange {
 export function hasWork({ test, fixes, memberFaults, isEditable, isStale }: ClientFixes): boolean {
   // `isStale`: the client's files are right, but its process has yet to load them.
   if (isStale || fixes.some(changesFiles)) return true;
+  // `test.cluster` is the saved cluster that the client connects to, if there is one.
   if (test.cluster === undefined && memberFaults.some(({ id }) => isRepairable(id))) return true;
-  // Only the first fix with edits decides, because the later edits build on it.
+  // Only the first fix with edits decides, because the later edits build on it. A fix with `warnings` leaves its
+  // edits to the user.
   const first = fixes.find(({ files }) => files.length > 0);
   return isEditable && first !== undefined && !first.warnings?.length;
 }
@@ -79,7 +81,7 @@ export function planProgram(context: Context): ProgramChange | undefined {
     // The later fixes build on this one, so they cannot be planned either.
     if (remainingFix === undefined) break;
     // This fix's edits were dropped, but the line numbers of later edits count the lines that it would have added.
-    // Those edits wait for the next plan.
+    // Those edits wait for the next plan. An edit without `old` adds a line.
     const addsLines = fix.files.some(({ edits }) => edits.some(({ old }) => old === undefined));
     if (remainingFix !== fix && addsLines) break;
     planSettings(change, remainingFix, failing);
@@ -88,6 +90,7 @@ export function planProgram(context: Context): ProgramChange | undefined {
   if (change.identities.some(({ doubt }) => doubt === 'revoked'))
     return { ...startChange(failing), obstacles: change.obstacles };
   const consent = describeConsent(failing.test, change);
+  // Consent to an identity is recorded like consent to replace a file: by the path in the question.
   if (consent && !context.mayReplace(consent.path)) return { ...startChange(failing), consents: [consent] };
   const identity = change.identities.at(-1);
   if (identity !== undefined) change.losses.push(describeAccess(change.title, identity));
@@ -107,12 +110,16 @@ export function planProgram(context: Context): ProgramChange | undefined {
  * @returns the fix, without its edits if the files are repaired in place; undefined if they cannot be provided
  */
 function planFiles(change: ProgramChange, fix: ClientFix, context: Context): ClientFix | undefined {
-  const { ca, certificate } = fix.needs;
-  // Each entry is 'present' (repaired in place), 'new', or undefined if that file cannot be provided.
-  const destinations = [ca && provideCa(change, fix, context), certificate && providePair(change, fix, context)];
+  const { ca: needsCa, certificate: needsCertificate } = fix.needs;
+  // Each entry is 'present' (repaired in place), 'new', or undefined if that file cannot be provided. It is false
+  // if the fix does not need the file.
+  const destinations = [
+    needsCa && provideCa(change, fix, context),
+    needsCertificate && providePair(change, fix, context),
+  ];
   if (destinations.includes(undefined)) return undefined;
   if (fix.commands.length > 0 && !isSafeForRoot(change, fix, context)) return undefined;
-  const gained = certificate ? undefined : findGainedIdentity(fix);
+  const gained = needsCertificate ? undefined : findGainedIdentity(fix);
   if (gained !== undefined) change.identities.push(gained);
   if (fix.commands.length > 0) {
     const created = FILE_ROLES.flatMap((role) => fix.change[role] ?? []);
@@ -134,6 +141,7 @@ function planFiles(change: ProgramChange, fix: ClientFix, context: Context): Cli
  * would follow that link.
  */
 function isSafeForRoot(change: ProgramChange, { test, opened, change: files }: ClientFix, context: Context): boolean {
+  // Commands that create files may copy any of the client's present ones.
   const copied = Object.keys(files).length > 0 ? Object.values(test.files).filter(({ exists }) => exists) : [];
   const unsafePath = [...opened, ...copied.map(({ path }) => path)].find(
     (path) => getWriter(context.evidence.failing, path) !== 'root',
@@ -147,11 +155,14 @@ const explainExposed = (path: string): string =>
 
 /** Adds the fix's edits to the change, or leaves them to the user if they cannot be made safely. */
 function planSettings(change: ProgramChange, fix: ClientFix, failing: FailingClient): void {
+  // `fix.change` has the new values of the settings, and `fix.files` the edits that write them. With values but no
+  // edits, the user has to make the change.
   if (fix.files.length === 0 && Object.keys(fix.change).length === 0) return;
   if (!failing.isEditable || fix.files.length === 0) {
     change.left.push(fix);
     return;
   }
+  // `getWriter` names the account that can safely write into the file, if there is one.
   const unsafeFile = fix.files.find(({ path }) => getWriter(failing, path) === undefined);
   if (unsafeFile !== undefined) {
     change.obstacles.push(explainExposed(unsafeFile.path));

@@ -27,6 +27,7 @@ export function hasCrashed({ process, notRunning, manager }: Partial<MemberEvide
 export function listRestarted(changes: readonly MemberChange[], cluster: Cluster): MemberChange[] {
   if (changes.every(({ faults }) => faults.size === 0)) return [];
   const isNeeded = ({ member, settings, hasNewCa, faults }: MemberChange): boolean => {
+    // etcd reads its settings and CA files only at startup.
     if (settings.size > 0 || hasNewCa) return true;
     return member.process === undefined && (faults.size > 0 || (hasCrashed(member) && canRestart(member)));
   };
@@ -35,7 +36,7 @@ export function listRestarted(changes: readonly MemberChange[], cluster: Cluster
   const interruptsMember = changes.some(
     (each) => each.registration || (isNeeded(each) && each.member.process !== undefined),
   );
-  // A restart, or a change of a peer URL, takes one voter away for a while.
+  // A restart, or a change of a peer URL (`registration`), takes one voter away for a while.
   const lacksQuorum = runningVoters.length - Number(interruptsMember) < getQuorum(voters.length);
   const isNeededForQuorum = (each: MemberChange) =>
     lacksQuorum && voters.includes(each) && !runningVoters.includes(each) && canRestart(each.member);
@@ -45,7 +46,10 @@ export function listRestarted(changes: readonly MemberChange[], cluster: Cluster
 export const listVoters = (changes: readonly MemberChange[], { evidence }: Cluster): MemberChange[] =>
   changes.filter(({ member }) => isLearner(evidence, member) !== true);
 
-/** Whether the member is outside the cluster until its restart. */
+/**
+ * Whether the member is outside the cluster until its restart. `isCutOff` is inferred from its faults, so a healthy
+ * answer overrules it.
+ */
 export const isOut = ({ member, isCutOff }: MemberChange): boolean => isCutOff && member.sample?.healthy !== true;
 
 /** 0: stopped. 1: cut off from its peers. 2: running, but not known to be healthy. 3: healthy. */
@@ -57,18 +61,18 @@ export function rankHealth(change: MemberChange): number {
 
 /**
  * The order of restarts. Members that are down come first, since they add to the quorum, unless that quorum would
- * refuse them.
+ * refuse them (`startsLast`).
  */
 export const compareTurns = (a: MemberChange, b: MemberChange): number =>
   Number(a.startsLast === true) - Number(b.startsLast === true) || rankHealth(a) - rankHealth(b);
 
 /** The cluster's size: from its member list, or else the largest size that the evidence suggests. */
 export function countMembers({ evidence }: Cluster): number {
-  const configured = evidence.members.map(
+  const initialClusterSizes = evidence.members.map(
     (member) => new Set(parseInitialCluster(member).map(({ name }) => name)).size,
   );
   const { source, listed } = findMembership(evidence);
-  const sizes = source === 'settings' ? configured : [listed.length];
+  const sizes = source === 'settings' ? initialClusterSizes : [listed.length];
   return getMemberList(evidence).length || Math.max(evidence.members.length, ...sizes);
 }
 
@@ -86,6 +90,7 @@ function lacksSpareMember(voters: readonly MemberChange[]): boolean {
 export const mayRestartEarly = (changes: readonly MemberChange[]): boolean =>
   isSplit(changes) ||
   lacksSpareMember(changes) ||
+  // A healthy member that refuses repaired peers may be what keeps an unhealthy one from recovering.
   changes.some(
     (one) =>
       one.refusesPeers &&

@@ -66,14 +66,18 @@ const hasMixedSchemes = ({ findings, evidence }: Cluster): boolean =>
 export function listRegistrations({ evidence }: Cluster): Entry[] {
   const listed = getMemberList(evidence).map((each) => ({ ...each, id: formatMemberId(each.id) }));
   if (listed.length > 0) return listed;
-  const answered = evidence.dials.flatMap(({ etcd }) => etcd?.members ?? []);
-  const known = answered.length > 0 ? answered : evidence.members.flatMap(({ resources }) => resources?.peers ?? []);
+  const fromPeerPorts = evidence.dials.flatMap(({ etcd }) => etcd?.members ?? []);
+  // `resources.peers` are the members as a member's log last names them.
+  const known =
+    fromPeerPorts.length > 0 ? fromPeerPorts : evidence.members.flatMap(({ resources }) => resources?.peers ?? []);
+  // An ID goes into a command, so it has to be plain hexadecimal.
   return known.filter(({ id }) => /^[\da-f]{1,16}$/.test(id));
 }
 
 function findRegistration(member: MemberEvidence, cluster: Cluster): Entry | undefined {
   const listed = findListed(getMemberList(cluster.evidence), member);
   if (listed !== undefined) return { id: formatMemberId(listed.id), peerUrls: listed.peerUrls };
+  // The other sources may be out of date, so they are used only if a scheme is in doubt.
   if (!hasMixedSchemes(cluster)) return undefined;
   const ownUrl = parseUrl(member.peerUrl ?? '');
   const isOwn = (url: string): boolean => parseUrl(url)?.host === ownUrl?.host && parseUrl(url)?.port === ownUrl?.port;
@@ -101,12 +105,14 @@ export function planSchemes(change: MemberChange, cluster: Cluster): void {
     }
     faults.add('scheme');
   }
+  // A `registration` at this point is from `planPeerAddress`, which already updates the entry of a moved member.
   if (!ports.includes('peer') || change.registration !== undefined) return;
 
   const registration = findRegistration(member, cluster);
   if (registration === undefined) {
     // All members are stopped. Once they run again, the next diagnosis can read the list.
     if (cluster.evidence.members.every(({ process }) => process === undefined)) return;
+    // The port has TLS, and nothing suggests that its peers dial it without, so the entry is not needed.
     if (listensWith(member, 'peer', 'https') && !hasFinding(cluster, 'peer-http-https-mix', member)) return;
     throw new NoStepsError(t`The cluster’s member list could not be read.`);
   }
