@@ -19,6 +19,8 @@ import type { HostRow, LogEntry } from './run-progress.ts';
 
 /** After these outcomes the run can be repeated. */
 const RETRYABLE: readonly RunResult['outcome'][] = ['failed', 'interrupted', 'waiting'];
+/** The summary's left margin, in cells. */
+const MARGIN = 3;
 
 /** The errors of single hosts, shown until the run ends with its full error. */
 export function renderHostFailures(hosts: readonly HostRow[], cells: number): Rows {
@@ -42,12 +44,12 @@ export function renderSummary(
 ): Line[] {
   return summary.flatMap((given) => {
     const text = nameProgram(given);
-    const indent = 3 + (text.length - text.trimStart().length);
+    const indent = MARGIN + (text.length - text.trimStart().length);
     const key = keys?.get(given);
     if (key !== undefined) return line(' '.repeat(indent), renderKey(key));
-    const isIndented = indent > 3;
+    const isIndented = indent > MARGIN;
     if (isIndented && isShellCommand(text)) return renderCommand(text.trim(), columns, indent);
-    if (width(text) + 3 <= columns && findOwnCommand(text) === undefined) return line('   ', text);
+    if (width(text) + MARGIN <= columns && findOwnCommand(text) === undefined) return line('   ', text);
     return paragraph(text.trim(), columns - 1, { indent });
   });
 }
@@ -85,6 +87,7 @@ export function useRunFailure(
     help: isUnchanged ? t`check again` : t`resume the run`,
     run: onRetry,
   };
+  // An error has the shortcut `archive` if sending etcd from this computer is one of its next steps.
   const archive = otherSource !== undefined &&
     result?.error?.shortcuts.archive !== undefined && {
       keys: ['i'],
@@ -109,7 +112,7 @@ export function useRunFailure(
         help: t`change the name, DNS names, etcd version and more`,
         run: () => onDone(result, 'review'),
       },
-      // Esc goes back to the wizard, as it does on the plan screen that this error replaces.
+      // Esc goes back to the wizard's question about the CA, as it does on the plan screen that this error replaces.
       escReturnsToWizard && {
         keys: [KEYS.back],
         hint: t`back`,
@@ -117,7 +120,7 @@ export function useRunFailure(
         run: () => onDone(result, 'caSource'),
       },
       {
-        // Enter never leaves an unfinished run.
+        // Enter leaves only if the run cannot be resumed. Otherwise it is the key of `retry`.
         keys: retry ? leaveKeys : ['enter', ...leaveKeys],
         hint: escReturnsToWizard ? t`save only` : t`close`,
         run: () => onDone(result),

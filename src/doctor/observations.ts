@@ -36,7 +36,7 @@ export function summarizeObservations(evidence: Evidence): Observations {
   }
   for (const member of evidence.members.filter((each) => !hasNoEtcd(each))) {
     // An endpoint or a failed login may be known only by its address, so the name from the cluster's list is preferred.
-    const { name } = leftOut.find(({ given }) => given === member) ?? member;
+    const { name } = leftOut.find(({ given: itsEvidence }) => itsEvidence === member) ?? member;
     servesByName.set(name, serves(member) ?? servesByName.get(name));
   }
   const listNames = (result: boolean | undefined) =>
@@ -74,7 +74,7 @@ function serves({ sample, hostAnswers, notRunning }: MemberEvidence): boolean | 
 
 /** The report shows these if no finding explains the failure. */
 export const warnOfFailedRequests = ({ members, otherMembers = [] }: Evidence): string[] =>
-  [...members.flatMap(describeFailure), ...otherMembers.flatMap(({ said }) => said ?? [])].map(cleanLine);
+  [...members.flatMap(describeFailure), ...otherMembers.flatMap(({ said: failure }) => failure ?? [])].map(cleanLine);
 
 function describeFailure({ name, hostAnswers }: MemberEvidence): string[] {
   if (hostAnswers === undefined) return [];

@@ -17,7 +17,7 @@ const describeCheck = <What extends 'read' | 'write'>(to: string, what: What) =>
 
 /**
  * One election may swallow a request; a member that loses two fails the check. Not abortable, so that the keys are
- * always removed.
+ * always removed. `retryChange` always makes a second attempt, and `retryMs: 0` leaves no time for a third.
  */
 const retryOnce = <T>(attempt: () => Promise<T>): Promise<T> => retryChange(attempt, { retryMs: 0 });
 
@@ -34,6 +34,7 @@ export async function writeThroughEach(run: VerificationRun): Promise<void> {
   const prefix = `${PROOF_PREFIX}${randomBytes(12).toString('hex')}/`;
   let lease: string;
   try {
+    // `askFirst` tries the members in turn, until one answers.
     lease = await retryOnce(() => askFirst(run.links, ({ client }) => client.grantLease(LEASE_SECONDS)));
   } catch (thrown) {
     run.problems.push(t`The test write failed: ${formatEndpointError(thrown)}.`);
@@ -46,6 +47,7 @@ export async function writeThroughEach(run: VerificationRun): Promise<void> {
         const key = `${prefix}${name}`;
         const write = async () => {
           await client.put(key, value, lease);
+          // Both the stage and the kind of these errors are 'etcd': the connection worked, and the answer is wrong.
           if ((await client.get(key)) !== value)
             throw new EndpointError('etcd', 'etcd', t`the value read did not match the value written`);
           if ((await client.delete(key)) !== 1)

@@ -30,6 +30,7 @@ export interface Issuer {
  * @throws VaultError `no-issuer`, `mount`, `wrong-certificate`, and connection errors
  */
 export async function readIssuer(client: VaultClient, mount: string, reference: string): Promise<Issuer> {
+  // The statuses in `accept` are returned instead of thrown, so that the errors below can explain them.
   const get = (path: string) => client.read({ method: 'GET', path, accept: [400, 403, 404, 500] });
   const path = buildPath(mount, 'issuer', reference, 'json');
   let response = await get(path);
@@ -103,6 +104,7 @@ function createIssuerError(
 /**
  * All members trust one CA, so every role has to sign with the same one.
  * @param issuers one for each mount and role in use
+ * @param due the certificates to be issued
  */
 export function evaluateIssuers(
   [first, ...others]: readonly Issuer[],
@@ -131,6 +133,7 @@ export function evaluateIssuers(
     t`Have that CA reissued, or use a different issuer or mount. To list issuers:`,
     `vault list${formatNamespaceFlag(namespace)} ${mount}/issuers`,
   ];
+  // Vault's CA signs the certificates itself, without an intermediate for etcd, and has no file on any host.
   // The usual remedies are about CA files, so they are replaced by Vault's. The one for an early expiry fits both.
   const findings = evaluateCa({ ca, chain, intermediate: false, due, certFile: '', hosts: [], now }).map((finding) =>
     finding.id === 'ca-ends-early' ? finding : { ...finding, remedy },

@@ -33,7 +33,10 @@ export async function troubleshootClient(io: CommandIo, target: ClientTarget, op
   return followClient(io, target, options, end);
 }
 
-/** Goes on after the client's test. @returns the exit code, as {@link troubleshootClient} */
+/**
+ * Goes on after the client's test. `found` is its inspection, and `result` has the facts that decide the next step.
+ * @returns the exit code, as {@link troubleshootClient}
+ */
 export async function followClient(
   io: CommandIo,
   target: ClientTarget,
@@ -55,10 +58,13 @@ export async function followClient(
   // With --json, the client's diagnosis is the only document on standard output.
   if (io.flags.json || step.kind === 'stay') return fixClient(io, target, options, inspectOptions, found);
 
+  // The doctor goes on by itself, so the report suggests no next command.
   await printReport(io, { ...found, next: [], isQuestionNext: true });
+  // The client runs in a container and its command shows no fault, so the members on its host are checked first.
   if (result.isHiddenInContainer && !result.isHostChecked) {
     printSections(io, [BLANK, text(t`The command runs in a container, so the doctor checks the members.`)]);
     const end = await fixMembers(io, step, options);
+    // `hadPlan`: a repair of the members was planned, whether it was applied, declined or failed.
     if (end !== undefined && (end.hadPlan || found.diagnosis.findings.length === 0)) return end.code;
     // The check on the client's host had nothing to repair, so the search goes on with other hosts.
     step = chooseNextStep({ ...result, isHostChecked: true });

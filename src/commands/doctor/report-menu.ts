@@ -92,6 +92,7 @@ async function openReport(tools: MenuTools, { target, report }: Checked): Promis
 
 export function buildEndpointsEntry(tools: MenuTools, known: EndpointsTarget): Pick<PlainMenuEntry, 'run' | 'menu'> {
   const memory = getMemory(tools);
+  // Only a script that pipes its answers has no memory. It gets the report without a menu.
   if (memory === undefined) return { run: async () => inspect(tools, await askEndpoints(tools, known)) };
   const { check, menu } = createEndpointsMenu(tools);
   return { run: async () => check(await askEndpoints(tools, memory.fillForm(known))), menu };
@@ -107,6 +108,7 @@ function createEndpointsMenu(tools: MenuTools, pasted?: DoctorReport) {
   const buildGuidedCheck = (target: ClusterTarget) =>
     buildStepEntry(tools, () => findFault(tools.services.doctor, { pasted, memory }, target));
   let entries: PlainMenuEntry[] = [];
+  // `isGuided` marks the target as typed in the guide instead of given as flags, which makes its files optional.
   const check = async (target: EndpointsTarget, before?: DoctorReport) =>
     show(target, await diagnose(tools, { ...target, isGuided: true }), before);
   const show = (typed: EndpointsTarget, found: DoctorReport, before?: DoctorReport): void => {
@@ -137,6 +139,7 @@ function createEndpointsMenu(tools: MenuTools, pasted?: DoctorReport) {
       if (end.outcome === 'declined') tools.prompter.print(t`Nothing was changed.`);
       else show(target, end.report, earlier);
     };
+    // `keepUnchecked` adds the earlier findings that this check could not test again, so the next comparison has them.
     entries = listReportEntries(tools, report, {
       openSaved,
       logIn,

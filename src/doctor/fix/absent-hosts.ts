@@ -17,10 +17,12 @@ export function putFirst(findings: readonly Finding[], start: number): Finding[]
 
 /** What can be repaired now comes before the hosts that the user has to find or replace. */
 export function putRepairsFirst(rankedFindings: Finding[], evidence: Evidence): Finding[] {
+  // The hosts that a fix has to leave out: SSH cannot connect or must not log in, or the host was reinstalled.
   const absent = evidence.members.filter(isSkipped).map(({ name }) => name);
   if (absent.length === 0 || evidence.isNotSetUp) return rankedFindings;
   const findings = separateStopped(rankedFindings, evidence, absent);
-  // The first root cause (no `under`) that has an automatic repair (`fix.by`).
+  // The first root cause (no `under`) that has an automatic repair (`fix.by`). `adaptFixes` keeps the order, and clears
+  // `fix.by` where that repair cannot help in this cluster.
   const start = adaptFixes({ findings }, evidence).findIndex(
     (each) => !each.under && each.fix.by !== undefined && !isNameOfAbsent(each, evidence, absent),
   );

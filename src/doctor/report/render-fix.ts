@@ -18,6 +18,9 @@ interface Layout {
   file?: string | undefined;
 }
 
+/** For `text`: background information, which is shown less prominently. */
+const QUIET = true;
+
 /** Renders the edits, and names the file whenever it differs from the one before. */
 const reportEdits = (edits: readonly Edit[], layout: Layout): ReportSection[] =>
   edits.flatMap((edit, index) => {
@@ -74,7 +77,7 @@ export const reportFileChange = ({ edits = [], restart }: SelectedFix, layout: L
 export const reportCommand = (each: string, label?: string): ReportSection =>
   isComplete(each)
     ? command(each, label)
-    : text(t`Fill in your own values: ${describePlaceholders(each)}`, label, true);
+    : text(t`Fill in your own values: ${describePlaceholders(each)}`, label, QUIET);
 
 export const STEP_RULES = t`Paste the steps into a shell on this computer, one at a time, and stop if one fails. Each step checks the state first. Its host keeps what it replaces, with a script that undoes it, in /var/backups.`;
 
@@ -92,6 +95,7 @@ export function summarizeSteps(
   const hosts = unique(steps.flatMap(({ host }) => cleanLine(host) || [])).toSorted();
   const describe = (summary: string) => {
     const run = fixCommand === undefined ? [] : [{ ...command(fixCommand), item: t`Run:` }];
+    // `offersFix`: the front end offers the repair by a key or a menu entry, so no command is shown.
     const sections: ReportSection[] = offersFix ? [{ kind: 'repair', text: summary }] : [fixText(summary), ...run];
     return { sections, rest: t`Evidence and manual steps` };
   };
@@ -112,6 +116,7 @@ const reportSteps = (steps: readonly FixStep[]): ReportSection[] => [
   text(STEP_RULES, 'fix'),
   ...steps.flatMap((step, index) => [
     text(describeStep(step, index), 'change'),
+    // A step with `hostCommand` starts etcd, in a shell on the member's host instead of one on this computer.
     ...[step.command ?? step.hostCommand ?? []].flat().map((each) => command(each, 'change')),
   ]),
 ];
@@ -123,7 +128,8 @@ export const reportFix = (fix: SelectedFix, locate?: (command: string) => string
   ...groupByEffect(fix.steps === undefined ? fix.commands : [], locate).flatMap(
     ({ isReadOnly, place, commands }, index, runs) => {
       const label = isReadOnly ? 'inspect' : 'change';
-      const where = place === undefined || place === runs[index - 1]?.place ? [] : [text(t`On ${place}:`, label, true)];
+      const where =
+        place === undefined || place === runs[index - 1]?.place ? [] : [text(t`On ${place}:`, label, QUIET)];
       return [...where, ...commands.map((each) => reportCommand(each, label))];
     },
   ),

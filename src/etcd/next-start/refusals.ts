@@ -63,6 +63,7 @@ const listUnknownFlags = ({ unknown, settings }: EffectiveSettings): Refusal[] =
 
 function findValueRefusal({ flag, value, kind }: EffectiveSetting, { version }: Context): string | undefined {
   if (value === '') return undefined;
+  // ETCD_VERSION is usually meant as a release number, but etcd maps every ETCD_ variable to the flag of that name.
   if (flag === 'version') return t`etcd takes ETCD_VERSION for its --version flag`;
   if (flag === 'logger' && value === 'capnslog' && compareVersions(version ?? '0', '3.5.0') >= 0)
     return t`${flag} must be ${'zap'}`;
@@ -87,6 +88,7 @@ function checkTiming(settings: readonly EffectiveSetting[]): Refusal[] {
 
 /** Since 3.4, etcd refuses a setting that is given both as a flag and as a variable (pkg/flags, verifyEnv). */
 function checkDuplicate({ flag, kind, hidden = [] }: EffectiveSetting, { version = '3.4.0' }: Context): Refusal[] {
+  // `hidden` lists the values from other sources, which the effective one overrides.
   const variable = hidden.find((each) => each.kind === 'environment');
   if (kind !== 'flag' || !variable?.value || compareVersions(version, '3.4.0') < 0) return [];
   return [{ reason: t`${toVariableName(flag)} and --${flag} are both set`, from: variable.from, flag }];

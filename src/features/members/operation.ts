@@ -25,6 +25,8 @@ function concernsMember(edit: Difference, name: string): boolean {
 
 /** The operation for `member add`, `member remove` and `member replace`. */
 export function createMemberChange(request: MemberChange): Operation {
+  // `leaves` is the member that leaves, and `retires` its host, if etcd is to be shut down there. `skipped` are other
+  // members that are down, which the plan calls `off`.
   const { command, leaves, joins, leavingId, retires, formerUrls, skipped, isMidMove } = request;
   return {
     command,
@@ -72,6 +74,7 @@ export function createMemberChange(request: MemberChange): Operation {
     async conclude({ profile }) {
       if (leaves === undefined) return [];
       const lines = await adviseLogins(profile, leaves.name);
+      // A member has left the cluster, nothing took its place, and the run had no host on which to stop it.
       const isRemovedWithoutShutdown = !retires && !joins && leavingId !== undefined;
       if (!isRemovedWithoutShutdown) return lines;
       return [

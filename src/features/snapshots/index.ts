@@ -17,7 +17,9 @@ export const snapshots: Feature = {
       title: t`Take a snapshot`,
       detail: t`save all data to a file in this folder`,
       operation: { kind: 'save-snapshot' },
+      // The app's menus omit the entry, because one of its pages offers it.
       isOnPage: true,
+      // What the entry does in the plain-text menu.
       plain: ({ io }, name) => ({ run: async () => (await import('./save.ts')).saveToFile(io, name, {}) }),
     },
     {
@@ -54,6 +56,7 @@ export const snapshots: Feature = {
   },
   // How an interrupted `restore-keys` is reported.
   journal: { keys: { describe: () => t`Restoring keys from a snapshot has not finished.` } },
+  // The scheduled backups, which run on the hosts' timers.
   loadJob: async () => (await import('./schedule/job.ts')).snapshotJob,
   createHealthCheck: async ({ profile, connections }) =>
     profile.snapshots &&

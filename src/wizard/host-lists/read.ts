@@ -54,8 +54,10 @@ export async function readListOrDocument(text: string): Promise<ListResult> {
 
 async function readAsDocument(normalized: string): Promise<ListResult> {
   const { readDocument, explainSyntaxError } = await import('./documents.ts');
+  // A text with an INI section or with Ansible's variables is an inventory, even if it looks like YAML.
   const document = readIniInventory(normalized) ?? readDocument(normalized);
   const list = applyReaders(normalized, [() => document, ...READERS]);
+  // A problem may concern the whole list, or stand in place of one entry's host.
   const isValid = !('problem' in list) && list.entries.every(({ host }) => !('problem' in host));
   if (isValid && document !== undefined) return list;
   const lines = normalized.split('\n').filter((each) => /\w/.test(each));

@@ -42,6 +42,7 @@ const listRequirements = ({ changes, authorities }: Context): Requirements => ({
   names: [],
   usefulNames: [],
   usages: ['clientAuth'],
+  // For each member, the CAs that its client port trusts after the repair.
   verifiers: changes.flatMap(({ trusts }) => (trusts.client ? [trusts.client] : [])),
   authority: authorities.clients,
 });
@@ -53,6 +54,7 @@ export function planOwnClient(context: Context): { change: MemberChange; isSound
   return { change, isSound: results.every(Boolean) };
 }
 
+/** The empty list of roles means that the file must be none of etcd's own. */
 const isReplaceable = (change: MemberChange, file: FileEvidence): boolean =>
   file.exists && file.unreadable === undefined && canOverwrite(change, file, []);
 
@@ -62,16 +64,18 @@ const isReplaceable = (change: MemberChange, file: FileEvidence): boolean =>
  * @returns whether the file will work
  */
 function planOwnCa(change: MemberChange, context: Context): boolean {
-  const { evidence, changes, authorities, move, now } = context;
+  // `caMove` is set if the cluster moves to another CA, the `successor`.
+  const { evidence, changes, authorities, move: caMove, now } = context;
   const file = evidence.client?.ca;
   if (file === undefined) return false;
   const presentCas = readCertificates(file, CLIENT);
   const validCas = presentCas.filter((each) => isValid(each, now));
   const addedCas: StoredCertificate[] = [];
   for (const { presents } of changes) {
+    // The chain that the member's client port presents after the repair.
     const [first, ...rest] = presents.client ?? [];
     if (first === undefined || findChain(first, [...validCas, ...addedCas], rest)) continue;
-    const root = [authorities.servers, move?.successor].find((each) => each && findChain(first, [each], rest));
+    const root = [authorities.servers, caMove?.successor].find((each) => each && findChain(first, [each], rest));
     if (root === undefined) {
       change.obstacles.push(t`The members’ certificates come from ${first.info.issuer}. Add that CA to ${file.path}.`);
       return false;
@@ -81,7 +85,7 @@ function planOwnCa(change: MemberChange, context: Context): boolean {
   if (addedCas.length === 0) return true;
   if (presentCas.length > MAX_BUNDLE || !isReplaceable(change, file)) return false;
   const [first] = presentCas;
-  const hasClusterCa = [...Object.values(authorities), move?.successor].some((ca) => ca && hasCa(presentCas, ca));
+  const hasClusterCa = [...Object.values(authorities), caMove?.successor].some((ca) => ca && hasCa(presentCas, ca));
   // A file with only other CAs may belong to another cluster, so the user has to agree.
   if (first !== undefined && !hasClusterCa) {
     const consent = { kind: 'foreign' as const, path: file.path, subject: labelCa(evidence, first) };
@@ -101,9 +105,10 @@ function planOwnCa(change: MemberChange, context: Context): boolean {
  * @returns whether it will work
  */
 function planOwnCertificate(change: MemberChange, context: Context): boolean {
-  const { evidence, move, now } = context;
+  const { evidence, move: caMove, now } = context;
   const { certificate: file, key } = evidence.client ?? {};
   const requirements = listRequirements(context);
+  // No member is known to verify client certificates, so any will do.
   if (requirements.verifiers.length === 0) return true;
   const [leaf, ...rest] = readCertificates(file, CLIENT);
   // If the key does not match, the certificate may be right and the key's path wrong, so nothing is reissued.
@@ -111,6 +116,7 @@ function planOwnCertificate(change: MemberChange, context: Context): boolean {
   const faults = listDefects(leaf, requirements, now);
   if (completeChain(leaf, requirements, rest) === undefined) faults.push('trust');
   if (faults.length === 0) return true;
+  // An intermediate CA is never replaced. A self-signed certificate may be a client's although it is marked as a CA.
   if ((leaf.info.isCa && !leaf.info.selfSigned) || !isReplaceable(change, file)) return false;
   // The user has given a CA's own certificate and key, which must not be replaced.
   if (requirements.verifiers.flat().some(({ info }) => info.publicKey === leaf.info.publicKey)) return false;
@@ -127,7 +133,8 @@ function planOwnCertificate(change: MemberChange, context: Context): boolean {
     requirements,
     cas.filter((each) => isValid(each, now)),
   );
-  const chainInCluster = completeChain(leaf, requirements, [...rest, ...cas]) ?? findChain(leaf, move?.lost ?? [], cas);
+  const chainInCluster =
+    completeChain(leaf, requirements, [...rest, ...cas]) ?? findChain(leaf, caMove?.lost ?? [], cas);
   if (chainInCluster === undefined) {
     const { subject, issuer } = leaf.info;
     const ca = cas.find((each) => isIssuedBy(leaf, each));
@@ -193,6 +200,7 @@ export function planHostClients(change: MemberChange, context: Context): void {
     // The certificate has to come from the cluster's client CA. This host's CA file may trust others, too.
     if (!authorities.clients || !findChain(pair.leaf, [authorities.clients], listCas(evidence))) continue;
     const { signer } = chooseSigner(pair.leaf, listRequirements(context), context);
+    // If the cluster moves to another CA, the key of that CA has been found.
     const canSign = listKeyCopies(evidence, signer).length > 0 || isMoving(context, authorities.clients);
     // A missing CA key for these optional certificates must not hold up the repair of other faults.
     if (!canSign && context.findings.length > 0) continue;
@@ -204,6 +212,7 @@ export function planHostClients(change: MemberChange, context: Context): void {
 }
 
 function reissue(change: MemberChange, { file, key, leaf, name }: ClientPair & { name: string }, context: Context) {
+  // Without `ports`, the certificate is a client's.
   const subject = { name, member: change.member, ports: [], key, isNewKey: false, previous: leaf };
   const issuance = describeCertificate(subject, listRequirements(context), context);
   change.installations.push({ target: file, issuance, certificates: issuance.chain, isOfClient: true });

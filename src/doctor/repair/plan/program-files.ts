@@ -70,6 +70,7 @@ const toNewFile = (path = ''): FileEvidence => ({ path, exists: false, certifica
 function listServerCas({ port }: Probe, { evidence, now }: Context): StoredCertificate[] {
   // A member that is down presents nothing.
   if (!port.chainPem) return [];
+  // The certificates of the handshake are in no file, so the fields for their place stay empty.
   const [leaf, ...sent] = parseCertificates(port.chainPem).map((each) => ({
     ...each,
     host: '',
@@ -91,12 +92,13 @@ function listServerCas({ port }: Probe, { evidence, now }: Context): StoredCerti
  * @returns undefined if the CA was not found
  */
 export function provideCa(change: Change, fix: ClientFix, context: Context): Destination | undefined {
-  const { evidence, changes, authorities, move } = context;
+  const { evidence, changes, authorities, move: caMove } = context;
   const { test } = fix;
   const presentCas = test.probes.flatMap((probe) => listServerCas(probe, context));
-  // A member may get a certificate from another CA in the same repair.
+  // A member may get a certificate from another CA in the same repair. `presents.client` is the chain that its client
+  // port presents afterwards. `caMove` is set if the cluster moves to another CA, the `successor`.
   const futureCas = changes.flatMap(({ presents: { client: [first, ...rest] = [] } }) =>
-    [authorities.servers, move?.successor].flatMap((ca) => (ca && first && findChain(first, [ca], rest) ? ca : [])),
+    [authorities.servers, caMove?.successor].flatMap((ca) => (ca && first && findChain(first, [ca], rest) ? ca : [])),
   );
   const neededCas = uniqueBy([...presentCas, ...futureCas], ({ info }) => info.fingerprint);
   if (neededCas.length === 0) {
@@ -142,6 +144,7 @@ function isWritable(test: ClientTest, file: FileEvidence, { evidence }: Context)
   return isOwn && (isAtHome || certificates.length > 0 || key !== undefined);
 }
 
+/** The empty list of roles means that the file must be none of etcd's own. */
 const isReplaceable = (change: Change, test: ClientTest, file: FileEvidence, context: Context): boolean =>
   canOverwrite(change, file, []) && isWritable(test, file, context);
 
@@ -169,6 +172,7 @@ function listClientCas(probe: Probe, context: Context): StoredCertificate[] {
 }
 
 function listRequirements(probe: Probe, context: Context): Requirements | undefined {
+  // For each member, the CAs that its client port trusts after the repair. A certificate has to satisfy every member.
   const memberCas = context.changes.flatMap(({ trusts }) => (trusts.client?.length ? [trusts.client] : []));
   const verifiers = memberCas.length > 0 ? memberCas : [listClientCas(probe, context)];
   const authority = memberCas.length > 0 ? context.authorities.clients : verifiers[0]?.[0];
@@ -276,6 +280,7 @@ export function providePair(change: Change, fix: ClientFix, context: Context): D
   const predecessor = examinePredecessor(fix, leaf, doubt, context.now);
   const { previous, isProved, isRenewal } = predecessor;
   const { name, target, newKey, keyFile, isInPlace } = placePair(change, fix, isRenewal, context);
+  // Without `ports`, the certificate is a client's.
   const subject = { name, member: change.member, ports: [], key: keyFile, isNewKey: newKey !== undefined, previous };
   const issuance = describeCertificate(subject, requirements, context);
   restrictIssuance(issuance, fix, predecessor);
@@ -296,6 +301,7 @@ export function providePair(change: Change, fix: ClientFix, context: Context): D
 function mayReplacePair(change: Change, test: ClientTest, context: Context): boolean {
   const { certificate, key } = test.files;
   if (certificate === undefined || key === undefined) return false;
+  // A key file stays if it is a CA's or a member's, if a program such as certbot renews it, or if it has certificates.
   if (hasReservedKey(test, key) || isRenewedElsewhere(key) || key.certificates.length > 0) return false;
   // An exposed key is readable by every account, and the new key would inherit that mode. This is tolerated only in a repair without root (`home` is
   // set).
@@ -315,6 +321,7 @@ function placeKey(
   if (present !== undefined) return { name, path: `${test.place.folder}/key.${stamp}`, into: present };
   const { limits } = test.config.program;
   if (limits.readsKeyBesideCertificate) return { name, path: `${certificate.path}.key` };
+  // `edit` returns the edits that would put the key's path into the settings; none if they have no place for it.
   const hasSetting = test.config.edit({ key: change.key }).length > 0 || !limits.readsKeyFromCertificate;
   if (change.key !== undefined && hasSetting) return { name, path: change.key };
   // The program has no setting for a key, so the key goes into the certificate's file.

@@ -11,6 +11,7 @@ if [ ! -e "$mark" ] || ! sh -c "$config_test" >/dev/null 2>&1; then run_scripts 
 ## The undo may have to be reverted. Each undo script deletes its checksums and renames itself, so copies are kept in SCRIPT.redo.
 oldest_first=
 for script; do
+  ## SCRIPT.sum has the checksums of the files as the repair left them, and SCRIPT.modes their owners and modes.
   oldest_first="$script $oldest_first"
   mkdir -p "$script.redo" && cp -p "$script" "$script.redo/" || exit
   cp -p "$script.sum" "$script.modes" "$script.redo/" 2>/dev/null
@@ -23,11 +24,14 @@ if sh -c "$config_test"; then remove_drafts "$@"; exit; fi
 ## An edited copy of the script writes those back, and so uses the same accounts as the undo did.
 for script in $oldest_first; do
   folder=${script%/*} redo=$script.redo
+  ## The backups of the files lie beside the script, and are named STEP.NUMBER-FILENAME.
   for copy in "$folder"/[0-9]*; do
     source=$copy
     [ ! -e "$copy.undone" ] || source=$copy.undone
     cp -p "$source" "$redo/${copy##*/}" || exit
   done
+  ## SCRIPT.done is the script after it has run. For each created file it has the line
+  ## test x$1 = xkeep || test ! -e FILE || mv FILE COPY
   ## The first expression reverses the move of each created file. The others drop the chown lines and point the script at the copies.
   sed -e 's/^test x$1 = xkeep || test ! -e \(.*\) || mv \1 \(.*\)/test ! -e \2 || mv \2 \1/' -e t \
     -e '/^chown /d' -e "s|$folder/|$redo/|g" "$script.done" >"$redo/redo.sh" && sh "$redo/redo.sh" || exit

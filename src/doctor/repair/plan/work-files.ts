@@ -47,6 +47,7 @@ const isRefusedByOpenssl = (attribute: string): boolean => /^C=(?!..$)|^(?:CN|O|
 function formatRequestCommand({ keyPath, isNewKey, subject, previous }: Issuance, host: string): string {
   const attributes = subject.split(/(?<!\\)\//);
   const key = toWord(keyPath);
+  // The old certificate has to be on this host, and the first in its file, because openssl reads only that one.
   const canCopy = !isNewKey && previous?.host === host && previous.position === 1;
   if (canCopy && attributes.some(isRefusedByOpenssl))
     return `openssl x509 -x509toreq -in ${toWord(previous.path)} -signkey ${key}`;
@@ -92,7 +93,10 @@ export class WorkFiles {
     return [...this.#keyVariables.values(), ...steps];
   }
 
-  /** @returns the work file with that certificate, renewed if it has expired */
+  /**
+   * @param host the machine whose copy of the certificate is preferred; `CLIENT` is this computer
+   * @returns the work file with that certificate, renewed if it has expired
+   */
   provide(certificate: StoredCertificate, host: string): string {
     if (isValid(certificate, this.#cluster.now)) return this.#copy(certificate, host);
     const name = nameCertificate(certificate);
@@ -164,6 +168,7 @@ export class WorkFiles {
     if (member.files['server-key']?.key?.unread || member.files['peer-key']?.key?.unread)
       throw new NoStepsError(t`${member.name} has no openssl.`);
     const step = this.#getStep('prepare', member.name);
+    // With an empty command, this gives only the prefix, such as "sudo ".
     const sudo = asRoot(member, '');
     const key = toWord(keyPath);
     const keyFile = isNewKey ? `${name}.key` : undefined;
@@ -268,6 +273,7 @@ export class WorkFiles {
     const folder = locateFolder(this.#cluster);
     const text = t`The key of the CA "${nameCertificate(ca)}" was not found. Run the doctor again with --ca-key [HOST:]FILE, or with --fix if the key is lost. Or set ${variable}=/path/to/key in your shell; on an offline machine, copy ${folder} there and back.`;
     this.#keyVariables.set(ca.info.publicKey, { host: CLIENT, text, tasks: [], variable });
+    // The key's path is unknown, so it stays empty. The shell stops at `:?` if the variable is not set.
     return { step: this.#getStep(phase, CLIENT), key: { host: CLIENT, path: '', ca }, word: `"\${${variable}:?}"` };
   }
 }
