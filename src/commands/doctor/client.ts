@@ -181,8 +181,8 @@ async function checkRunningProgram(
   const [test] = inspection.tests;
   if (test === undefined || diagnosis.client === undefined || diagnosis.findings.length > 0) return inspection;
   const { transport } = scripts;
-  const processState =
-    test.host !== undefined || process.platform === 'linux' ? await inspectProcess(scripts, test) : undefined;
+  const isOnRemoteHost = test.host !== undefined;
+  const processState = isOnRemoteHost || process.platform === 'linux' ? await inspectProcess(scripts, test) : undefined;
   if (processState !== undefined) diagnosis.client.process = processState;
   const rotationDiagnosis =
     test.cluster && (await diagnoseRotation(io, test.cluster.name, { test, transport, names, signal }));
@@ -249,11 +249,9 @@ async function testSettings(
       cause: thrown,
     });
   };
-  const prober = new Prober(
-    host,
-    signal,
-    cluster && (async (url) => isMemberServing(io, (await openProfile(io, cluster.name)).profile, url)),
-  );
+  const servesThisComputer =
+    cluster && (async (url: string) => isMemberServing(io, (await openProfile(io, cluster.name)).profile, url));
+  const prober = new Prober(host, signal, servesThisComputer);
   const pendingTests = configs.map((config) => testClient({ host, config, file, shell, cluster, signal, prober }));
   const tests = await Promise.all(pendingTests).catch(explainFailure);
   const [first, ...others] = tests;
@@ -271,6 +269,7 @@ async function testSettings(
       : (await import('../../doctor/client/compare-paste.ts')).compareWithPaste(pasted, tests);
   for (const test of tests) {
     test.cluster ??= await findClusterByCa(io, test);
+    // `getSudo('root')` is the prefix with which this login runs a command as root, if it needs one.
     if (isPastedCommand(test) && host.getSudo('root') === 'sudo ') test.sudoEdits = addSudo(text);
   }
   // Parses the settings again with some files' texts replaced, to try a fix in memory.
@@ -295,6 +294,7 @@ async function testSettings(
     target: given,
     tests,
     preview,
+    // A preview has a `trial`, a test with all fixes applied, only if its list of fixes is already complete.
     listFixes: async () => (preview?.trial ? preview : listFixes({ ...request, signal: options.signal })),
   };
 }

@@ -43,6 +43,7 @@ export function explainByChanges(diagnosis: Diagnosis, evidence: Evidence): Diag
   );
   if (explainingFindings.length > 0) return { ...diagnosis, sinceHealthy };
   const hosts = unexplainedFindings.flatMap((finding) => finding.hosts);
+  // An expected change comes from a step that the wizard told the user to take, so it is never blamed.
   const unexpectedChanges = since.changes.filter(({ isExpected }) => !isExpected);
   // The changes on the hosts that are down, or all of them if no finding points to a host.
   const relatedChanges = unexpectedChanges.filter(
@@ -91,8 +92,8 @@ function listSuspects(changes: readonly Change[], firstError = Number.POSITIVE_I
 }
 
 function buildFinding(suspects: readonly Change[], healthyAt: number, consequences: readonly Finding[]): Finding {
-  const isReplayed = suspects.some((change) => change.isReplayed);
-  const isAutomatic = isReplayed || consequences.some(({ fix }) => fix.by === 'replay');
+  const canReplayUndo = suspects.some((change) => change.isReplayed);
+  const isAutomatic = canReplayUndo || consequences.some(({ fix }) => fix.by === 'replay');
   return {
     id: CHANGED,
     title: t`Something has changed since the cluster last worked`,
@@ -103,10 +104,12 @@ function buildFinding(suspects: readonly Change[], healthyAt: number, consequenc
     fix: {
       words: [
         t`Undo the change if it was unintended.`,
-        ...(isReplayed ? [t`A replay restores the cluster’s files and settings. It previews the changes first.`] : []),
+        ...(canReplayUndo
+          ? [t`A replay restores the cluster’s files and settings. It previews the changes first.`]
+          : []),
       ],
       commands: [
-        ...(isReplayed ? ['etcd-wizard replay PROFILE'] : []),
+        ...(canReplayUndo ? ['etcd-wizard replay PROFILE'] : []),
         // Read-only commands: the member's state and log.
         ...unique(consequences.flatMap((each) => each.fix.commands)),
       ],

@@ -29,6 +29,7 @@ export function sampleMembers(
     /^https?:\/\/[^/]/.test(clientUrl) && URL.canParse(clientUrl) ? [{ name, clientUrl }] : [],
   );
   const keyPair = certPem !== undefined && keyPem !== undefined && { certPem, keyPem };
+  // `checksWrites` also finds a leader that ignores writes.
   const target = { members: dialableMembers, credentials: { caPem, ...keyPair }, transports, checksWrites: true };
   return withLinks(target, async (links) => {
     const samples = await pollPastElection(
@@ -48,9 +49,10 @@ export function sampleMembers(
       const raised = await linkWithAlarm?.client.alarms().catch(ignoreEndpointError);
       // With a login on every host, the links between peers are dialed directly, so the metrics are not needed.
       const hasAllLogins = dialableMembers.every(({ name }) => transports.has(name));
-      const sources = links.flatMap((link) =>
-        link.last ? { sample: link.last, readMetrics: () => link.readMetrics() } : [],
-      );
+      const sources = links.flatMap((link) => {
+        const { last: latestSample } = link;
+        return latestSample ? { sample: latestSample, readMetrics: () => link.readMetrics() } : [];
+      });
       const listUnreached = await findCutLinks(hasAllLogins ? [] : sources, signal);
       const evidence = links.map(async (link, index): Promise<[string, SampleEvidence]> => {
         const { client, endpoint } = link;
@@ -58,6 +60,7 @@ export function sampleMembers(
         const list =
           sample && membersToAsk.includes(sample) ? await client.members().catch(ignoreEndpointError) : undefined;
         const alarmKinds = raised?.flatMap(({ memberId, kind }) => (memberId === sample?.memberId ? [kind] : []));
+        // Authentication is on or off for the whole cluster, so only one member is asked.
         const asksAboutAuth = checksAuth && sample !== undefined && sample === healthy[0];
         const usesAuth = asksAboutAuth ? await client.usesAuth().catch(ignoreEndpointError) : undefined;
         const confirmedSample = sample && (await confirmDenial(link, await confirmLatency(link, sample), certPem));
@@ -97,6 +100,7 @@ async function confirmDenial({ client }: Link, sample: Sample, certPem = ''): Pr
   const user = denied && parseChain(certPem)[0]?.info.commonName;
   if (!user) return sample;
   const session = { askAuth: client.askAuth.bind(client), read: client.get.bind(client) };
+  // `findOwnAccess` returns an object only after a successful read, and otherwise a reason or undefined.
   const canReadOwnKey = typeof (await findOwnAccess(session, user)) === 'object';
   return canReadOwnKey ? sampleWithoutDenial : sample;
 }

@@ -89,6 +89,7 @@ const TRANSLATED_ERROR = new RegExp(
 export const translateSystemErrors = (text: string): string =>
   text.replace(TRANSLATED_ERROR, (found) => ENGLISH.get(found.replaceAll('’', "'")) ?? found);
 
+/** What may follow an error: the end of the line, a quote, ")", a backslash, or a "[" as in " [recovered]". */
 const ERROR_END = String.raw`(?=$|["')\\]|\s*\[)`;
 /** Matches one of the errors only as a whole: after a colon, bracket or quote, and not followed by further words. */
 const matchWholeError = (errors: string): RegExp => new RegExp(`(?:^|[:("] ?)(?:${errors})${ERROR_END}`, 'i');
@@ -100,7 +101,10 @@ const LACKS_SUPPORT = matchWholeError(
 /** Words of an error about etcd's data files. */
 const ABOUT_DATA_FILES = /\bwal\b|fsync|flock|mmap|allocate space|database|backend|\bsnap|\bbolt|data.?dir/i;
 
-/** etcd fails to rename its new WAL folder. Despite the wording, permissions are not the cause: SMB and WSL 1 cannot rename a folder with open files. */
+/**
+ * etcd fails to rename its new WAL folder. Despite the wording, permissions are not the cause: SMB and WSL 1 cannot
+ * rename a folder with open files.
+ */
 export const LACKS_RENAME =
   /rename \S+\.tmp \S+wal: (?:permission denied|access is denied|operation not permitted|device or resource busy)/i;
 

@@ -36,6 +36,7 @@ ln -s -- "$name" "$root/$work/current" && mv -f -- "$root/$work/current" "$root/
 for program in $new; do mv -f -- "$links/$work/$program" "$links/" || fail "$links/$program cannot be renamed"; done
 rmdir -- "$root/$work" "$links/$work"
 sync -- "$root" "$links" 2>/dev/null || sync
+## NAME.before stays too: archive-send.sh moves an earlier copy of this version there.
 # The previous version stays: running members still use it.
 for old in "$root"/etcd-v*; do
   case ${old##*/} in "$name" | "$was" | "$name.before") ;; *) rm -rf -- "$old" ;; esac

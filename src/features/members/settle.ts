@@ -43,6 +43,7 @@ export async function settleMembers(
   const leaving = request.continues
     ? observed.members.find(({ id }) => id === request.leavingId)
     : findLeaving(request, observed.members, profile);
+  // `retires` is the leaving member's host, where etcd has to be shut down even if the cluster no longer lists it.
   const hasNothingToChange = !leaving && !request.joins && !request.retires && !request.continues;
   if (hasNothingToChange) throw createUnknownMemberError(options, request, observed);
   assertQuorumStays(options, request, observed, leaving);
@@ -108,7 +109,8 @@ export async function listOutsiders(
   const names = options.profile.hosts.map(({ name }) => name);
   const changingHosts = names.filter((name) => changes.some(({ members }) => members.includes(name)));
   if (changingHosts.length === 0) return [];
-  const observed = await observe(options, transports, true);
+  const isMoving = true;
+  const observed = await observe(options, transports, isMoving);
   return changingHosts.filter((name) => !observed?.members.some((member) => member.name === name));
 }
 

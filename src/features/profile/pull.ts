@@ -70,7 +70,8 @@ export async function pullProfile(
     }),
   };
   run.emit({ type: 'plan', plan });
-  if (!(await run.interaction.acceptPlan(plan, false))) return DECLINED;
+  const isShownAgain = false;
+  if (!(await run.interaction.acceptPlan(plan, isShownAgain))) return DECLINED;
   for (const action of plan.actions)
     await performAction(action, run, async () => {
       await writeAtomic(backup, loaded.text, 0o600);

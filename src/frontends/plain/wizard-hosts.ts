@@ -24,7 +24,10 @@ import { askProposal } from './wizard-proposal.ts';
 const HOST_HELP = t`Type the next host, or press Enter when done. e 1 edits host 1, x 1 removes it, u 1 moves it up, t 1 retests it.`;
 const IMPORT_HELP = t`Type i to choose from the hosts in ~/.ssh/config and known_hosts.`;
 
-/** @param again the question was just printed, so the list is repeated only after a change */
+/**
+ * @param again this question was also the previous prompt, and is still on the screen. After an error, the list is then
+ * not printed again.
+ */
 export async function askHosts(
   prompter: Prompter,
   before: WizardState,
@@ -56,6 +59,7 @@ export async function askHosts(
       ...formatRefusal(refused).map((row) => `  ${cleanLine(row)}`),
       t`Enter the hosts one per line, or use --hosts with --select-hosts.`,
     );
+  // Text that is rejected a second time is not offered for editing again.
   return probeAdded(prompter, dropRepeated(added, typed, rejected), hosts.length, options);
 }
 
@@ -129,6 +133,7 @@ async function probeHosts(
     prompter.print(t`  Checking ${cleanLine(host.name)}…`);
     const { lines, refusesLogin, ...found } = await options.probeHost(host);
     prompter.print(...lines);
+    // The action requires the field `ca`, which `found` has only if the test found a CA on the host.
     updated = reduce(updated, { type: 'seenHost', host, ca: undefined, ...found });
     if (refusesLogin) refusing.push(host);
   }

@@ -7,6 +7,7 @@ mount_image() {
   image=$(sed -n 's/^[ -]*image: *"\{0,1\}\([a-z0-9][A-Za-z0-9._:/@-]*\).*/\1/p' /etc/kubernetes/manifests/etcd.yaml /etc/kubernetes/etcd-wizard/etcd.yaml 2>/dev/null | head -n 1)
   image=${image:-${profile_image-}}
   if images=$(ctr -n k8s.io images list -q 2>/dev/null); then
+    ## NAME:TAG@sha256:HASH becomes NAME@sha256:HASH.
     # containerd knows an image with a digest by that digest alone.
     case $image in *:*@*) image=${image%:*@*}@${image##*@} ;; esac
     if [ -n "$image" ]; then image=$(printf '%s\n' "$images" | grep -x -F -e "$image" -e "docker.io/$image" | head -n 1)
@@ -22,6 +23,7 @@ mount_image() {
   ## `has FOLDER` is true if etcd and etcdctl are in it. `isolated` makes find-tools.sh run them without a network.
   ! has "$mounted/usr/local/bin" || tools=$mounted/usr/local/bin isolated=yes
 }
+## `find_tools` unmounts the image before the programs run. They are started through the files that `confine` opened.
 # Opened programs stay usable.
 unmount_image() {
   case $mounted_by in

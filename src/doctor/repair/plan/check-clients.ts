@@ -71,10 +71,12 @@ function checkIssuance(issuance: Issuance, path: string, { evidence }: Context):
 function checkServer({ before, after }: Transition, all: readonly Transition[], context: Context): Loss[] {
   const { evidence, now, authorities } = context;
   const { member, installations } = after;
+  // `presents.client` is the server certificate's chain on the client port; `trusts.client` are that port's CAs.
   const chain = before.presents.client;
   const [leaf] = chain ?? [];
   // The start of the future chain: the certificate itself, or its signer if it has yet to be issued.
   const [first, ...rest] = after.presents.client ?? [];
+  // No client is affected if the member serves none over TLS today, or keeps its certificate.
   if (leaf === undefined || first === undefined || member.process === undefined) return [];
   const issuance = installations.find(({ ports }) => ports?.includes('client'))?.issuance;
   if (issuance === undefined && first.info.fingerprint === leaf.info.fingerprint) return [];
@@ -83,6 +85,7 @@ function checkServer({ before, after }: Transition, all: readonly Transition[], 
   // A wildcard name is tested with a sample label. Names of other members may be dropped.
   const isLost = (name: string) =>
     !isOfOtherHost(name, member, evidence) && !isValidForHost(names, name.replace('*', 'a'));
+  // Only names with the characters of a DNS name, a wildcard or an IP address count.
   const lostName = listHostNames(leaf).find((name) => /^[\w*.:-]+$/.test(name) && isLost(name));
   if (lostName !== undefined)
     throw new HarmfulRepairError(t`The repair would lock out clients that dial ${member.name} as ${lostName}.`);
@@ -115,6 +118,7 @@ function checkServer({ before, after }: Transition, all: readonly Transition[], 
  */
 function checkNewCa({ after }: Transition, context: Context): Loss[] {
   const { evidence, move } = context;
+  // `move` is set if the cluster moves to another CA.
   if (move === undefined || !changesServerCa([after], context)) return [];
   const why = t`Reissued certificates come from ${labelCa(evidence, move.successor)}, which clients do not trust yet.`;
   return [{ id: 'clients-need-ca', what: t`Clients cannot connect until they get the new CA file.`, why }];
@@ -142,6 +146,7 @@ function hasUnreadCa({ files, process }: MemberEvidence): boolean {
 function checkLostCas({ before, after }: Transition, all: readonly Transition[], context: Context): Loss[] {
   const { member, trusts, hasNewCa, settings } = after;
   const keptCas = trusts.client;
+  // Only a running member has clients to lose, and it loads its CA file only if the repair makes it restart.
   if (keptCas === undefined || member.process === undefined || !(hasNewCa || settings.size > 0)) return [];
   const refuse = (name: string) =>
     new HarmfulRepairError(t`The repair would lock out clients with a certificate from ${name}.`);
@@ -149,8 +154,8 @@ function checkLostCas({ before, after }: Transition, all: readonly Transition[],
   if (droppedCa !== undefined) throw refuse(labelCa(context.evidence, droppedCa));
   if (!hasUnreadCa(member)) return [];
 
-  // The restart loads a CA file that the user has changed. A handshake gives only the names of the loaded CAs, so a new CA with the old name is
-  // recognized by not having signed the member's own certificate.
+  // The restart loads a CA file that the user has changed. A handshake gives only the names of the loaded CAs, so a
+  // new CA with the old name is recognized by not having signed the member's own certificate.
   const cas = listCas(context.evidence);
   const [leaf] = before.presents.client ?? [];
   const isOwnCertificateTrusted = leaf === undefined || findChain(leaf, keptCas, cas) !== undefined;
@@ -160,6 +165,8 @@ function checkLostCas({ before, after }: Transition, all: readonly Transition[],
   const lostName = listLoadedCas(member, context)?.find((name) => isGone(name) && !hasExpired(name));
   if (lostName === undefined) return [];
   const membersWithLostCa = all.filter((each) => listLoadedCas(each.after.member, context)?.includes(lostName));
+  // The new file rejects even the member's own certificate, and most members run with the lost CA: that is refused.
+  // Any other loss is only a warning.
   if (!isOwnCertificateTrusted && membersWithLostCa.length > all.length / 2) throw refuse(lostName);
   const why = t`${member.files['client-ca']?.path} has changed since etcd read it, and the restart loads it.`;
   return [{ id: 'ca-dropped', what: t`Clients with a certificate from ${lostName} will be refused.`, why }];

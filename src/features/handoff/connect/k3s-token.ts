@@ -23,6 +23,7 @@ const decryptsData = (keys: readonly string[], token: string): boolean =>
   keys.includes(`${BOOTSTRAP}${sha256(getPassword(token)).slice(0, 12)}`);
 
 /**
+ * Reads tokens from `found`, which has what k3s.sh printed on a host, by key.
  * @param source `token`: a server has started with it. `configured`: it is in the user's files. `dropin`: it is in the wizard's
  * drop-in file.
  */
@@ -51,6 +52,7 @@ function needsFile(host: ProgramHost, token: string | undefined): boolean {
  */
 export async function planToken(hosts: readonly ProgramHost[], access: SecretAccess): Promise<SecretPlan> {
   const { clients } = access.state;
+  // `keys` are K3s's bootstrap keys in etcd; undefined if the cluster cannot be asked.
   const [storedTokens, keys] = await Promise.all([clients.listPasswords(K3S_TOKEN), access.listKeys(BOOTSTRAP)]);
   const hostTokens = (['token', 'dropin', 'configured'] as const).flatMap((source) => listTokens(hosts, source));
   const emptyPlan = { path: TOKEN_DROP_IN, hosts: [], findings: [], save: async () => ({ lines: [] }) };
@@ -75,6 +77,7 @@ export async function planToken(hosts: readonly ProgramHost[], access: SecretAcc
         ? [t`Saved the token that K3s uses. Save a new recovery kit:`, `  ${formatKitCommand(access.profileArg)}`]
         : [];
       if (receivers.length === 0) return { lines };
+      // Without any token, `readPassword` creates one and saves it on this computer.
       const content = Buffer.from(`token: ${JSON.stringify(token ?? (await clients.readPassword(K3S_TOKEN)))}\n`);
       return { lines, file: { path: TOKEN_DROP_IN, content, mode: 0o600, owner: 'root', group: 'root' } };
     },

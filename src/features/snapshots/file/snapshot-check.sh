@@ -23,6 +23,8 @@ fail() {
   there=$(free .); [ "${there:-0}" -ge 1024 ] || echo 'No space left on device' >&2
   exit 70
 }
+## enter.sh provides `enter` (change to a folder without following links of other accounts) and `fresh` (create a
+## private folder, and change to it).
 . ../../../hosts/scripts/enter.sh
 enter "$root"
 # Leftovers of a power cut.
@@ -33,6 +35,7 @@ done
 fresh "$work"
 trap clean EXIT
 trap 'exit 143' HUP INT TERM PIPE
+## `find_tools` sets `etcd`, `etcdctl` and `restore` to the programs. If it fails, `missing` has advice for the user.
 find_tools "$data" || fail "$missing"
 mkdir box && cat >box/file.db 2>log && printf '%s\n' "$certificate" >box/root.pem &&
   printf '%s\n' "$key" >box/root-key.pem && give box || fail 'the snapshot could not be stored there'
@@ -43,6 +46,7 @@ idle='nice -n 19'
 within() { (cd box && plain "$@"); }
 within $idle "$restore" snapshot restore file.db --data-dir data >log 2>&1 || fail 'etcd could not restore it'
 rm box/file.db
+## `launch=exec` makes `plain` replace the subshell with etcd, so that $! is the process ID of etcd itself.
 # The address of a socket: a host and a port as its name, in this folder.
 # In the place of the shell that starts it, so that its process is known.
 # shellcheck disable=SC2209 # The variable holds the word.
