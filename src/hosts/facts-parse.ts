@@ -1,4 +1,8 @@
-/** Turns the output of the facts script into HostFacts. Skips unreadable lines. Pure. */
+/**
+ * Turns the output of the facts script into HostFacts. Skips unreadable lines. Pure.
+ * A record is a line of tab-separated words, written here as `key FIELD…`; the fields count from 0. The scripts in
+ * `scripts/` print most of them with `say`.
+ */
 
 import { isUtf8 } from 'node:buffer';
 import type { DataDirFact, FactQuestions, FileFact, HostFacts, Privilege, ServiceFact } from '../base/facts.ts';
@@ -62,6 +66,7 @@ export function parseFacts(records: readonly FactRecord[], context: ParseContext
     kernel: field('kernel'),
     bootedAt: uptime ? Math.round(context.hostNow - Number(uptime) * 1000) : undefined,
     userlandBits: field('bits') === '32' ? 32 : 64,
+    // The records are `package MANAGER ARCHITECTURE` and `installed NAME STATE VERSION ARCHITECTURE`.
     packageArch: field('package', 1) ?? findRecord(records, 'installed', 'dpkg')?.fields[3],
     init: isInitName(init) ? init : 'other',
     clock: { ...context.clock, ...parseTimeService(records) },
@@ -109,7 +114,10 @@ function parseOs(records: readonly FactRecord[]): HostFacts['os'] {
   return { id: release.ID ?? '', versionId: release.VERSION_ID ?? '', name: release.PRETTY_NAME ?? '' };
 }
 
-/** The part of the clock's facts that time-service.sh reports. */
+/**
+ * The part of the clock's facts that time-service.sh reports, as `timekeeper SERVICE STATE UNIT`. The state says
+ * whether the clock is synchronized: "yes", "no", or "earlier" if a service has set it and then stopped.
+ */
 function parseTimeService(records: readonly FactRecord[]): Omit<HostFacts['clock'], 'skewMs' | 'errorMs'> {
   const syncState = readField(records, 'timekeeper', 1);
   const isSyncStateKnown = syncState === 'yes' || syncState === 'no';
@@ -214,6 +222,7 @@ function parseFiles(records: readonly FactRecord[], { files, secrets, paths = []
     const find = (key: string) => findRecord(records, key, path);
     const stat = readStat(records, path);
     const link = find('link');
+    // `link PATH TARGET`. A target that contains a tab or a line break follows as the record's data instead.
     const target = link?.fields[1] || link?.data.toString();
     const unreadable = find('denied') ? true : undefined;
     if (!stat && !target && !unreadable) continue;
@@ -249,8 +258,8 @@ const parseDataDirs = (records: readonly FactRecord[], { dataDirs }: FactQuestio
   );
 
 /**
- * Properties of each unit, in the requested order: `systemctl show` separates them by an empty line. UnitFileState is not systemd's own,
- * but what the script found on the disk.
+ * Properties of each unit, in the requested order: `systemctl show` separates them by an empty line. UnitFileState is
+ * not systemd's own: it comes from the record `atboot UNIT`, by which the script reports what it found on the disk.
  */
 export const parseUnitProperties = (records: readonly FactRecord[]): Record<string, string>[] =>
   listLines(records, 'unit')

@@ -22,13 +22,18 @@ function findHostFile(text: string): string | undefined {
   return isPath ? path : undefined;
 }
 
+/** Whether the text needs asynchronous work: a file to read, a YAML or JSON document to parse, or names to resolve. */
 export const needsLookup = (text: string, hosts: readonly HostAnswer[]): boolean =>
   findHostFile(text) !== undefined || isDocument(text) || findUnresolvedNames(text, hosts).length > 0;
 
-/** Reads a list in any form, also from the file that the text names. */
+/**
+ * Reads a list in any form, also from the file that the text names.
+ * @param readHostFile if absent, the text is always taken as the list itself
+ */
 export async function readAnyList(text: string, readHostFile: HostLookups['readHostFile'] | undefined) {
-  const file = readHostFile && findHostFile(text);
-  const source = file === undefined ? { text } : await readHostFile?.(file);
+  const path = readHostFile && findHostFile(text);
+  const source = path === undefined ? { text } : await readHostFile?.(path);
+  // `source` is undefined only for the compiler: there is no path without `readHostFile`.
   if (source === undefined || 'problem' in source) return source ?? { entries: [], scope: 'chosen' as const };
   return readListOrDocument(source.text);
 }

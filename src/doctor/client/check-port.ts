@@ -26,13 +26,13 @@ export function checkIsEtcd(test: ClientTest, probe: Probe): Failure | undefined
   const { kind, memberPort: port } = otherServer;
   const address = formatProbeAddress(probe);
   const failure = { id: 'listens-elsewhere', setting: endpoint.setting } as const;
-  const move = port === undefined ? {} : { change: { endpoint: { of: endpoint, port } } };
+  const changeToMemberPort = port === undefined ? {} : { change: { endpoint: { of: endpoint, port } } };
   if (kind === 'api-server')
     return {
       ...failure,
       title: t`${address} is not etcd`,
       fact: t`It responds as a Kubernetes API server.`,
-      fix: { words: t`Use etcd’s address and client port, usually 2379.`, ...move },
+      fix: { words: t`Use etcd’s address and client port, usually 2379.`, ...changeToMemberPort },
     };
   const title = t`No etcd member serves clients on ${address}`;
   if (kind === 'other-service')
@@ -40,8 +40,9 @@ export function checkIsEtcd(test: ClientTest, probe: Probe): Failure | undefined
       ...failure,
       title,
       fact: t`The server on that port does not respond like etcd.`,
-      fix: { words: t`Use port ${port}.`, ...move },
+      fix: { words: t`Use port ${port}.`, ...changeToMemberPort },
     };
+  // The server is unidentified: it refuses the client before it shows what it serves.
   return {
     ...failure,
     title,
@@ -50,7 +51,7 @@ export function checkIsEtcd(test: ClientTest, probe: Probe): Failure | undefined
     fix: {
       words: t`Use port ${port}. If you meant a proxy or a tunnel, use the CA file and certificate for that server.`,
       // Only a pasted command gets the edit, because it could take a program off its proxy, or to another cluster.
-      ...(isPastedCommand(test) && move),
+      ...(isPastedCommand(test) && changeToMemberPort),
     },
   };
 }
@@ -85,6 +86,7 @@ export function moveToLocalMember({ endpoint, localMember }: Probe): ClientChang
 /** Nothing listens at the endpoint, but the etcd on the client's own host listens at `url`. */
 function explainLocalMember(test: ClientTest, probe: Probe, url: string): Failure {
   const address = formatProbeAddress(probe);
+  // Here `probe.port` describes the port at `url`, and `plain` is the protocol that it speaks.
   const tls = probe.port.plain === 'tls' && !isSecure(probe) ? turnOnTls(test, probe) : undefined;
   const words = [t`Connect to ${url}.`, ...(tls?.needsFiles ? [tls.words] : [])].join(' ');
   return {
@@ -98,6 +100,8 @@ function explainLocalMember(test: ClientTest, probe: Probe, url: string): Failur
 
 /** The fix for a client that uses plain HTTP. One that was set up without TLS also needs the files for it. */
 function turnOnTls(test: ClientTest, probe: Probe): Remedy {
+  // `verifies`: the client checks the server's certificate. `unread`: files that are set, but not as a known path, such
+  // as inline PEM. `ignored`: settings that have no effect because of their name or place.
   const { ca, certificate, verifies, unread, ignored, program } = test.config;
   // A setting with a wrong name already points to a file. A later check corrects it, so no new file is needed.
   const isMisnamed = (role: 'ca' | 'certificate') =>
@@ -110,7 +114,7 @@ function turnOnTls(test: ClientTest, probe: Probe): Remedy {
       ? [provideCertificate(test, probe)]
       : []),
   ];
-  // Files that already exist need no instructions.
+  // Instructions are shown only for files that the user has to get first.
   const words = parts.flatMap((part) => (part.needsFiles ? part.words : []));
   const first = program.limits.needsCaForTls ? t`Give it etcd’s CA file.` : t`Switch to HTTPS.`;
   return {
@@ -186,9 +190,11 @@ function findClientPort({ cluster }: ClientTest, { peers, endpoint: { url } }: P
 
 export const checkClientPort: ClientCheck = (test, probe): Failure | undefined => {
   const { endpoint, peers, answer } = probe;
-  // A successful answer usually ends this check, since a command may ask only for /version, which a peer port serves
-  // too. That is not enough for a proxy, which passes on any request. `peers` is set if the port listed the members.
-  const isProxy = test.config.api === 'http' && test.config.program.reload !== 'rerun';
+  const isOneOffCommand = test.config.program.reload === 'rerun';
+  const isProxy = test.config.api === 'http' && !isOneOffCommand;
+  // A client that got its answer has no fault, even on a peer port: it may ask only for /version, which both ports
+  // serve. A proxy is the exception, because it passes on any request. `peers` is set if the port proved to be a peer
+  // port by listing the members.
   if (answer?.kind === 'ok' && !(isProxy && peers)) return undefined;
   const clientPort = findClientPort(test, probe);
   // A peer port with its own CA rejects clients before it answers, so only the port number identifies it.

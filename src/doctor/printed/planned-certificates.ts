@@ -18,6 +18,7 @@ const listUsages = (all: readonly string[]): string[] =>
   all.flatMap((each) => (SERVER.test(each.trim()) ? 'serverAuth' : CLIENT.test(each.trim()) ? 'clientAuth' : []));
 
 const toNames = (all: readonly string[]): NonNullable<PlannedCertificate['names']> => {
+  // Removes the type from names such as "DNS:pi1" and "IP:10.0.11.1".
   const hosts = all.map((each) => each.trim().replace(/^\w+:/, '')).filter((each) => each !== '');
   const isIp = (host: string): boolean => parseIp(host) !== undefined;
   return { dnsNames: hosts.filter((host) => !isIp(host)), ipAddresses: hosts.filter(isIp).map(normalizeIp) };
@@ -145,7 +146,8 @@ function readCommand(command: string): PlannedCertificate[] {
     const names = /--(?:subject-alt-name|san)=["']?([^\s"']+)/.exec(options)?.[1];
     return [{ tool: 'easy-rsa', name, usages, ...(names !== undefined && { names: toNames(names.split(',')) }) }];
   }
-  // Without these options openssl copies no extensions from the request, so the certificate has no SANs.
+  // Without these options openssl copies no extensions from the request, so the certificate has no SANs. A command
+  // that was shortened with "..." may have had one of them.
   const dropsExtensions =
     /\bopenssl x509 .*-req\b/.test(command) && !/-extfile|-extensions|-copy_extensions|-signkey|\.\.\./.test(command);
   const file = /-out[= ](\S+)/.exec(command)?.[1];

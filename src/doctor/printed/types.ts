@@ -67,7 +67,7 @@ export interface PrintedFacts {
   health?: { url: string; isHealthy: boolean }[];
   /** Alarms that are raised; [] if the list was empty. */
   alarms?: string[];
-  /** Services of etcd, as their manager shows them. */
+  /** Services and pods of etcd, as their manager shows them. */
   services?: { name: string; isRunning: boolean }[];
   /** Containers of etcd, by docker, podman or crictl. */
   containers?: { name: string; isRunning: boolean }[];

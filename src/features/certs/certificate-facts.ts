@@ -54,6 +54,7 @@ export async function saveReminder(
   const rows = checkedRows ?? (await readCertificateTable(io, profile)).rows;
   // `recorded` marks a row that comes from this computer's records, so "missing" there says nothing about the host.
   const hasUnrecorded = rows.some(({ state, recorded }) => state === 'missing' && recorded);
+  // If no certificate is known at all, `writeReminder` throws its own error.
   const hasKnownExpiry = rows.some(({ notAfter }) => notAfter !== undefined);
   if (hasUnrecorded && hasKnownExpiry)
     throw new WizardError('state', t`Check the hosts first: this computer has no record of some certificates.`, {

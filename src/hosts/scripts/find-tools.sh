@@ -2,6 +2,9 @@
 ## with `plain`.
 ## Root runs a program as root only if no other account can replace it. All others, including those from a container,
 ## run under a temporary user id that owns nothing else. The variable `as` is set in that case.
+## A caller may set `programs` to a folder that is searched first, and `needs_network` if the programs must reach a
+## running member, which rules out those from an image.
+## `find_tools` leaves the programs to run in `etcd`, `etcdctl` and `restore`, which is the one that restores snapshots.
 . ./root-only.sh
 . ./locate.sh
 . ./etcd-tools-image.sh
@@ -12,18 +15,21 @@ has() { [ -x "$1/etcd" ] && [ -x "$1/etcdctl" ]; }
 # open, and in the member's image.
 find_tools() {
   ## `tools` is the folder with the programs. `isolated` is set if they come from an image, and must get no network.
+  ## `mounted_by` belongs to `mount_image` and `unmount_image`, which are in etcd-tools-image.sh.
   tools= as= isolated= mounted_by=
   choose_tools "$1"
+  ## $1 keeps the exit status while the image is unmounted.
   set -- $?
   unmount_image
   return "$1"
 }
 choose_tools() {
-  missing='etcdctl is not installed there. Debian has it in the package etcd-client, Alpine in etcd-ctl'
   ## `missing` holds the advice for the user in case the next step fails.
+  missing='etcdctl is not installed there. Debian has it in the package etcd-client, Alpine in etcd-ctl'
   for place in "${programs:-/nonexistent}/etcd" "$(locate etcd)" /usr/local/bin/etcd /usr/bin/etcd; do
     if [ -n "$place" ] && has "${place%/*}"; then tools=${place%/*}; break; fi
   done
+  ## If the host has no programs, they come from the container whose etcd has the database in $1 open.
   for process in /proc/[0-9]*; do
     [ -z "$tools" ] && [ -n "$1" ] || break
     { read -r comm <"$process/comm"; } 2>/dev/null && [ "$comm" = etcd ] && has "$process/root/usr/local/bin" || continue
@@ -43,6 +49,7 @@ choose_tools() {
   for restore in "$tools/etcdutl" "$tools/etcdctl" "$(locate etcdutl)"; do
     [ -x "$restore" ] || continue
     confine || return 1
+    ## The search succeeds with the first program whose help for a restore mentions --data-dir.
     ! plain "$restore" snapshot restore --help 2>&1 | grep -q -e --data-dir || return 0
   done
   missing='etcdutl is not installed there, and since etcd 3.6 only it can read and restore snapshots. Alpine has it in the package etcd-utl from 3.25 on; elsewhere copy it from the release of etcd to /usr/local/bin'
@@ -54,6 +61,8 @@ confine() {
   as=
   [ "$(id -u)" = 0 ] || return 0
   # A container's files belong to root, too.
+  ## Programs of the host that only root can replace run as root, by their paths without links: `root_only` sets `real`.
+  ## All others are opened as descriptors 7 to 9 below, so that replacing the files later has no effect.
   case $isolated$tools in
     yes* | /proc/*) ;;
     *)
@@ -62,6 +71,7 @@ confine() {
   missing="other accounts can replace the programs in $tools, so root does not start them. Give them to root: sudo chown root: $tools/etcd*"
   # No account has this number: it lies above those of containers.
   account=$((2000000000 + $$)) as=yes
+  ## Fails if the host cannot switch to that account, as without unshare or setpriv.
   plain true 2>/dev/null || return 1
   exec 7<"$tools/etcd" 8<"$tools/etcdctl" 9<"$restore"
   etcd=/proc/self/fd/7 etcdctl=/proc/self/fd/8 restore=/proc/self/fd/9

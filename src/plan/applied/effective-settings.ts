@@ -27,6 +27,7 @@ export function readEffectiveSettings(
   recordedSettings: Profile | undefined,
 ): Profile {
   const assumedSettings = recordedSettings ?? wantedProfile;
+  // Only hosts whose present configuration was written for this cluster can show its settings.
   const hosts = cluster.hosts.filter((view) => view.configuredCluster === wantedProfile.name);
   if (hosts.length === 0) return assumedSettings;
   return {
@@ -71,6 +72,7 @@ function readSnapshots(
 
 function readNotify(hosts: readonly HostView[], { notify }: Profile): Profile['notify'] {
   const [alerts] = hosts.flatMap(({ facts }) => readNotifySettings(facts.files[NOTIFY.settings]?.content) ?? []);
+  // The hosts do not store the name of the alerts' language.
   return alerts && { ...alerts, language: notify?.language ?? 'en' };
 }
 
@@ -88,12 +90,13 @@ function isHarmless(hosts: readonly HostView[], flag: string, value: string | un
 }
 
 /**
- * The profile's settings for the etcd version that the host's file was written for. Defaults and names of flags differ between versions,
- * and must not pass for the user's own flags in an upgrade.
+ * Renders the profile as etcd's variables, for the etcd version that the host's file was written for. Defaults and
+ * names of flags differ between versions, and must not pass for the user's own flags in an upgrade.
  */
 function renderAsWritten(cluster: ClusterView, view: HostView): Record<string, string> {
   const { observed, state } = cluster.input;
   const { name, current = {}, facts } = view;
+  // The version that the member runs, the installed one, and the one that an earlier run recorded.
   const earlierVersions = [observed?.versions?.[name], facts.etcd?.version, state.resolved?.versions?.[name]];
   const versions = unique([view.version, ...earlierVersions.filter((version) => version !== undefined)]);
   const countDiffering = (variables: Record<string, string>) =>
@@ -167,6 +170,7 @@ function readExtraSans(
   const assumedNames = assumedSettings.certificates.extraSans;
   const wantedNames = wantedProfile.certificates.extraSans;
   const namesByCertificate = hosts.map((view) => listSignedNames(cluster, view)).filter((names) => names !== undefined);
+  // No certificate shows a name, so a name that is no longer wanted does not count as being in effect.
   if (namesByCertificate.length === 0) return assumedNames.filter((name) => wantedNames.includes(name));
 
   const isSigned = (name: string) =>
@@ -184,6 +188,7 @@ function readExtraSans(
   if (namesByCertificate.length < minCertificates || wantedProfile.ca.source !== 'self-signed') return confirmedNames;
   const explainedNames = [
     ...listCertificateNames(assumedSettings, confirmedNames),
+    // Certificates also get the name that the client port requires (`ca.allowedNames`), which is no extra name.
     ...hosts.map(({ current }) => current?.ETCD_CLIENT_CERT_ALLOWED_HOSTNAME),
   ];
   const [firstNames = []] = namesByCertificate;

@@ -55,6 +55,7 @@ const CAUSE_BY_FAULT: Readonly<Record<string, string>> = {
 
 /** The id of the cause that the fault is an example of. */
 export function getCauseId({ id }: Pick<Fault, 'id'>): string {
+  // A variant follows a colon, as in "member-down:two".
   const idWithoutVariant = id.replace(/:.*/, '');
   return CAUSE_BY_FAULT[idWithoutVariant] ?? idWithoutVariant;
 }

@@ -51,23 +51,29 @@ export function readLines(text: string): ListResult {
   let headingRoles: string[] = [];
   for (const [index, raw] of text.split('\n').entries()) {
     if (COMMENT_HEADING.test(raw) || HEADING.test(raw)) headingRoles = listRoles(raw);
+    // Roles may follow the address, as in `10.0.11.1 # etcd`.
     const comment = /\d.*\s#(.*)/.exec(raw.slice(0, MAX_LENGTH))?.[1] ?? '';
     const groups = [...listRoles(comment), ...headingRoles];
-    const isOffline = OUT_OF_USE.test(/\s[#(].*/.exec(raw)?.[0] ?? '');
+    // `# retired` or `(spare)`
+    const remark = /\s[#(].*/.exec(raw)?.[0] ?? '';
+    const isOffline = OUT_OF_USE.test(remark);
     for (const part of splitLine(raw))
       for (const each of splitHosts(part).flatMap(expandLine)) {
         const entry = { text: each, line: index + 1, host: parseLine(each), evidence: { groups, isOffline } };
         (isLoopbackLine(each) ? loopbackEntries : entries).push(entry);
       }
   }
+  // Loopback lines are skipped only if the text has other entries.
   if (entries.length === 0) return { entries: loopbackEntries, scope: 'chosen' };
   if (isProse(entries)) return { problem: LIST_EXPECTED };
-  // A line such as `127.0.1.1 pi1` names a real host, so the user is told that it was skipped.
+  // A line such as `127.0.1.1 pi1` names a real host, so the user is told that it was skipped. Standard lines such as
+  // `127.0.0.1 localhost`, and names that are blocked with `0.0.0.0`, are skipped silently.
   const skippedHost = loopbackEntries.find(
     ({ text: line = '' }) => !/^(0\.0\.0\.0|::)\s|\s(localhost|ip6-|broadcasthost)/.test(line),
   );
   // The scope says where the list comes from. "survey": all devices of a network, such as a scan or /etc/hosts.
   // "inventory": a file that a person wrote. "chosen": typed for this wizard.
+  // A line that ends in `{` opens a block, as in the files of a DHCP server.
   const isSurvey = loopbackEntries.length > 0 || /\{\s*$/m.test(text) || isScan(entries);
   const writtenScope = isTyped(entries) ? 'chosen' : 'inventory';
   return {
@@ -121,7 +127,8 @@ function isTyped(entries: readonly ListEntry[]): boolean {
   const hasDifferentRoles =
     entries.length > 3 && new Set(entries.map(({ evidence }) => evidence?.groups?.join())).size > 1;
   if (hasDifferentRoles) return false;
-  // Typed lines are all single words, or use the wizard's syntax: `pi@…`, `ssh …` or `pi1=…`.
+  // Typed lines are all single words, or use the wizard's syntax: `pi@…`, `ssh …` or `pi1=…`. A name in capitals,
+  // as in `NAS_IP=…`, is a shell variable instead.
   return (
     entries.every(({ text = '' }) => !/[\s=]/.test(text)) ||
     entries.some(({ text = '' }) => /@|^ssh |[^\s"']=[^\s"']/.test(text) && !/^[A-Z\d_]+=/.test(text))
@@ -133,8 +140,9 @@ function dropLabels(entries: ListEntry[]): ListEntry[] {
   const names = new Set(entries.map(({ host }) => ('problem' in host ? undefined : host.name)));
   const [label] = names;
   if (entries.length < 2 || names.size > 1 || label === undefined) return entries;
+  const isColumnTitle = findField(label) !== undefined;
   // Unlike the label in `Peer 10.0.11.1`, a word with a digit or `=` is a name typed twice. It stays, to be reported.
-  if (findField(label) === undefined && entries.some(({ text = '' }) => /^\S*[\d=]/.test(text))) return entries;
+  if (!isColumnTitle && entries.some(({ text = '' }) => /^\S*[\d=]/.test(text))) return entries;
   return entries.map((each) => ({ ...each, host: { ...each.host, name: undefined } }));
 }
 
@@ -224,6 +232,7 @@ function parseWords(first: string, rest: readonly string[]): Parsed {
   const isAddressFirst = isAddressLike(parseTarget(first));
   const hasAddress = isAddressFirst || isAddressLike(parseTarget(second));
   const dottedWords = [first, ...rest].filter((each) => each.includes('.'));
+  // Without an IP address, the one word with a dot is taken as the host's DNS name.
   if (!hasAddress && dottedWords.length !== 1)
     return {
       problem: t`An address is missing. Type one, such as pi1=10.0.11.1, or separate names with commas: pi1, pi2.`,

@@ -29,7 +29,7 @@ const detectFormerData: Check = inPastedText(({ lines }) => {
       ),
       t`Then start etcd with an empty data directory, --initial-cluster-state=existing and all members in --initial-cluster. It copies the data from the others.`,
     ],
-    commands: ['etcdctl --endpoints=PEER:2379 member list', ({ settings }) => settings],
+    commands: ['etcdctl --endpoints=PEER:2379 member list', ({ settings: showSettings }) => showSettings],
   };
 });
 
@@ -37,6 +37,7 @@ const detectFormerData: Check = inPastedText(({ lines }) => {
 const detectUnlistedPod: Check = ({ printed = [] }) => {
   const list = listFacts(printed, 'memberList').at(-1)?.fact ?? [];
   const isListed = (pod: string): boolean => list.some(({ name }) => name === pod);
+  // `services` also has the pods that kubectl printed.
   const pods = listFacts(printed, 'services').flatMap(({ fact }) => fact);
   if (!pods.some(({ name, isRunning }) => isRunning && isListed(name))) return [];
   // Only the pods of a StatefulSet, whose names end with a number.
@@ -113,7 +114,8 @@ export const memberRemoved: Cause = {
         t`To rejoin this host, add it as a new member and start it with an empty data directory.`,
       ],
     },
-    // K3s and RKE2: this server's name is no longer in the member list.
+    // K3s and RKE2: this server's name is no longer in the member list. `has` captures that list, whose entries are
+    // NAME=URL with spaces between them.
     {
       match:
         /this server is an? not a member of the etcd cluster\. Found \[(?<has>.{0,2000}?)\], expect: (?<name>[\w.-]{1,253})=/,
@@ -145,6 +147,7 @@ export const memberRemoved: Cause = {
         ifOthersHealthy('kubectl delete pvc data-POD'),
       ],
     },
+    // A peer addresses this member by another ID than the one that the member has.
     {
       match:
         /streaming request ignored \(ID mismatch|ignored streaming request; ID mismatch|to mismatch member|member ID mismatch/i,
@@ -154,6 +157,7 @@ export const memberRemoved: Cause = {
   ],
   checks: [checkMembers, detectFormerData, detectUnlistedPod, detectConnectingNonMember],
   ruledOutBy: [memberIsListed, etcdIsRunning],
+  // Events that the user may mention, each with this cause's rank among its consequences; 1 is the likeliest.
   suggestedBy: { restored: 6, 'host-remade': 4, 'disk-lost': 4, 'member-removed': 1 },
   leadsTo: DOWN,
   instructions: [

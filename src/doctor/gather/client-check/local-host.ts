@@ -41,6 +41,7 @@ export function createLocalHost(
       return isLinux ? scripts.findValue(name) : undefined;
     },
     async readFiles(paths, account) {
+      // Reading a file shows this user's own access, and root may read everything.
       const needsAccessTest = account !== undefined && ![login, 'root'].includes(account.name);
       const [files, access] = await Promise.all([
         Promise.all(paths.map(readLocalFile)),
@@ -94,6 +95,7 @@ export async function connectTls(
 ): Promise<Channel> {
   // Whether a key is strong enough is for etcd to decide.
   const context = createSecureContext({ ...credentials, ca: credentials.ca ?? [], ciphers: 'DEFAULT:@SECLEVEL=0' });
+  // `tolerant` continues despite an untrusted server certificate. `chain` is an output, and unused here.
   const secured = await openTls(raw, { host: request.name, port: request.port, secure: true }, context, {
     clientCertificate: credentials.cert !== undefined,
     timeoutMs: TIMEOUTS.tls,
@@ -106,5 +108,6 @@ export async function connectTls(
   for (const event of ['error', 'end']) socket.once(event, () => socket.destroy());
   // In TLS 1.3, the server rejects a client certificate only after the handshake.
   if (socket.getProtocol() === 'TLSv1.3') await waitForVerdict(socket);
+  // `ending` is set later, to the alert or reset that ends the connection.
   return { socket, readFailure: async () => String(secured.ending) };
 }

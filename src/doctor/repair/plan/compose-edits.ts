@@ -34,7 +34,10 @@ export class ComposeEditsError extends NoStepsError {
 const needsEdits = ({ member, settings }: MemberChange): boolean =>
   settings.size > 0 && member.container?.compose !== undefined;
 
-/** Turns on auto-tls for a port whose Compose file names that variable without a value. Such a port needs no files. */
+/**
+ * Turns on auto-tls for a port whose Compose file names that variable without a value. Such a port needs no files, so
+ * it is removed from `change.ports`.
+ */
 export function planUnsetVariables(change: MemberChange): void {
   const { member } = change;
   change.ports = change.ports.filter((port) => {
@@ -63,7 +66,8 @@ function canInstallAhead({ member, installations, commands }: MemberChange): boo
 
 /**
  * @returns the changes reduced to installing files, if those have to be in place before the user's edits; undefined if
- * no edits are needed, or if the files cannot be installed ahead of them
+ * no edits are needed, if the member list has to change too (`registration`), or if the files cannot be installed ahead
+ * of the edits
  * @throws ComposeEditsError if only the edits are left
  */
 export function separateComposeEdits(changes: readonly MemberChange[], evidence: Evidence): MemberChange[] | undefined {
@@ -83,7 +87,10 @@ export function separateComposeEdits(changes: readonly MemberChange[], evidence:
   return changes.map((change) => ({ ...change, settings: new Map(), hasNewCa: false, losses: [] }));
 }
 
-/** @returns undefined if any setting cannot be expressed as an edit of the Compose file */
+/**
+ * @returns no edits if the Compose file already has all values; undefined if any setting cannot be expressed as an
+ * edit, as with a value that needs quoting
+ */
 function listEdits(changes: readonly MemberChange[]): Edit[] | undefined {
   const all = changes.flatMap(({ member, settings }) =>
     [...settings].map(([flag, value]) => (PLAIN_VALUE.test(value) ? editCompose(member, flag, value) : undefined)),
@@ -96,6 +103,7 @@ function formatRecreation(member: MemberEvidence): string {
   const { container: { compose, owner } = {}, login, facts } = member;
   if (compose === undefined || login === undefined) return '';
   const up = [...listComposeWords(compose), 'up', '-d', '--no-deps', compose.service].map(toWord).join(' ');
+  // `owner` is set if the container belongs to an account other than root.
   return formatOnHost(login, [owner === undefined ? asRoot(member, up) : `sudo -iu ${toWord(owner)} ${up}`], facts);
 }
 
@@ -128,8 +136,9 @@ function describeEdits(
   // The warning about an empty start is dropped: a container that has never run has no data, and check-restarts.ts refuses a harmful start.
   const losses = onHost.flatMap((change) => change.losses).filter(({ id }) => id !== 'starts-empty');
   instructions.push(...unique(losses.map(({ what }) => cleanLine(what))));
-  const othersUp = all.filter(({ member }) => member.process !== undefined).length - 1;
-  if (stopped.length === 0 && othersUp < getQuorum(all.length)) instructions.push(t`A restart interrupts the cluster.`);
+  const runningCount = all.filter(({ member }) => member.process !== undefined).length;
+  const needsEveryRunningMember = runningCount - 1 < getQuorum(all.length);
+  if (stopped.length === 0 && needsEveryRunningMember) instructions.push(t`A restart interrupts the cluster.`);
   if (hasVariables)
     instructions.push(t`If you start this project with variables or --env-file, add them to the command.`);
   if (recreated.length < all.filter(needsEdits).length) instructions.push(t`The other members follow, one at a time.`);
@@ -143,7 +152,7 @@ function describeUnsetVariables({ member }: MemberChange): string[] {
   return names.length === 0 ? [] : [t`A variable without a value does not reach etcd: ${formatList(names)}.`];
 }
 
-/** Gives the edits to the first finding that they repair. */
+/** Gives the edits to the first finding that they repair. `noSteps` says why the doctor does not make them. */
 export function attachComposeEdits(
   findings: readonly Finding[],
   { fix, members, message }: ComposeEditsError,

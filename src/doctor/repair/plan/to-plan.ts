@@ -54,6 +54,7 @@ export function buildPlan({ members, failing }: RepairEvidence, { entries, losse
   const running = members.filter(({ process }) => process !== undefined);
   // The undo of a client's repair may know no member.
   const names = members.length > 0 ? members.map(({ name }) => name) : actions.map(({ host }) => formatPlace(host));
+  // `failing` is the client of `doctor --client`. Its name then takes the place of the cluster's.
   return {
     cluster: cleanLine((failing && nameClient(failing.test.config.program)) ?? formatList(unique(names).toSorted())),
     state: members.length === 0 || running.length > members.length / 2 ? 'running' : 'stopped',
@@ -68,7 +69,8 @@ export function buildPlan({ members, failing }: RepairEvidence, { entries, losse
 /** @param newCa the folder in which a CA is created first */
 export function toPlan(repair: Repair, newCa: string | undefined): Plan {
   const { cluster, changes, steps, losses } = repair;
-  const listCommands = (host: string, restarts: boolean): string[] =>
+  // Steps for the snapshot and for the failing client (`isOfProgram`) get entries of their own below.
+  const listCommands = (host: string, { restarts }: { restarts: boolean }): string[] =>
     steps
       .filter((step) => step.host === host && Boolean(step.restarts) === restarts)
       .filter(({ snapshot, isOfProgram }) => snapshot === undefined && !isOfProgram)
@@ -84,17 +86,20 @@ export function toPlan(repair: Repair, newCa: string | undefined): Plan {
     const host = change.member.name;
     for (const { text, issuance } of listEntries(change)) {
       const details = issuance ? [describeIssuance(issuance, cluster)] : [];
-      entries.push({ host, text, details, commands: listCommands(host, false) });
+      entries.push({ host, text, details, commands: listCommands(host, { restarts: false }) });
     }
   }
   const { started, restarted } = listStarts(changes, steps);
-  for (const host of started) entries.push({ host, text: t`Start etcd.`, commands: listCommands(host, true) });
+  for (const host of started)
+    entries.push({ host, text: t`Start etcd.`, commands: listCommands(host, { restarts: true }) });
   const restartText = restarted.length > 1 ? t`Restart etcd, one member at a time.` : t`Restart etcd.`;
-  for (const host of restarted) entries.push({ host, text: restartText, commands: listCommands(host, true) });
+  for (const host of restarted)
+    entries.push({ host, text: restartText, commands: listCommands(host, { restarts: true }) });
   entries.push(...listProgramEntries(repair));
   return buildPlan(cluster.evidence, { entries, losses, notes: listNotes(repair) });
 }
 
+/** The entries for the failing client of `doctor --client`, which the code calls the "program". */
 function listProgramEntries({ program, steps, cluster }: Repair): PlanEntry[] {
   return steps
     .filter(({ isOfProgram }) => isOfProgram)
@@ -135,15 +140,17 @@ function describeIssuance({ subject, signer, usages, days, previous }: Issuance,
 function listNotes({ cluster, changes, steps, program }: Repair): PreflightFinding[] {
   const { started, restarted } = listStarts(changes, steps);
   const affected = [...started, ...restarted];
+  // A member without `facts` was not inspected, so its missing process says nothing.
   const stoppedMembers = cluster.evidence.members
     .filter(({ facts }) => facts)
     .filter(({ name, process }) => process === undefined && !started.includes(name));
-  // `changes` always ends with this computer's, so a single entry means that only a client is repaired. Its backups have their own folder.
   const texts: Record<string, string | false> = {
     'no-restart': affected.length === 0 && t`No member is restarted.`,
     'client-loading': describeLoading(program, cluster.evidence),
     'no-snapshot': affected.length > 0 && steps.every(({ snapshot }) => !snapshot) && explainNoSnapshot(cluster),
     'stays-stopped': stoppedMembers.length > 0 && t`etcd stays stopped on ${formatList(stoppedMembers)}.`,
+    // `undo` is about files on hosts, `files` about those on this computer. `changes` always ends with this computer's
+    // change, so a single entry means that only a client is repaired. A client's backups have their own folder.
     backups: steps.some(({ undo }) => undo?.length)
       ? t`Each host saves its previous files in ${locateBackups(cluster)}${changes.length === 1 ? '-client' : ''}.`
       : steps.some(({ files }) => files?.length) && t`The replaced files are kept as *.bak.`,

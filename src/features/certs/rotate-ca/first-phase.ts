@@ -36,7 +36,7 @@ export interface FirstPhaseOptions {
   passphrase?: string | undefined;
   /** `stolen`: a thief has the old CA's key. `lost`: this computer has neither the old CA nor a client certificate from it. */
   loss?: 'stolen' | 'lost' | undefined;
-  /** `--lost` was given, possibly together with `--stolen`. */
+  /** `--lost` was given. `loss` does not show that if `--stolen` was given too, because it is then 'stolen'. */
   isLost?: boolean | undefined;
   commands: RotateCommands;
   now: number;
@@ -84,6 +84,7 @@ export async function createFirstStep(options: FirstPhaseOptions): Promise<Rotat
 
 /** The `ca` section with which the old CA can still sign until the new one takes over; undefined if it cannot. */
 function findOldSigner({ profile, state, former }: FirstPhaseOptions): Profile['ca'] | undefined {
+  // This computer stores the old CA's key, so it can sign as an own CA, whatever the new source is.
   if (state.ca.client?.hasKey) return toOwnSource(profile.ca);
   if (former === undefined || hasOwnAuthority({ ca: former })) return undefined;
   // The key of an adopted cluster's CA may be lost.
@@ -124,6 +125,7 @@ async function createOwnCas({ profile, source, passphrase: givenPassphrase, now 
   };
 }
 
+/** The certificate of the profile's first client. Those of the members have a `host`. */
 const findClient = (profile: Profile): LeafSpec | undefined =>
   listLeafSpecs(profile).find(({ host }) => host === undefined);
 
@@ -149,7 +151,8 @@ async function inspectExternalCa({
   commands,
 }: FirstPhaseOptions): Promise<NewCa> {
   const specs = listLeafSpecs(profile);
-  // Logins that this computer lacks are no obstacle: the rotation's plan provides them.
+  // Logins that this computer lacks are no obstacle: the rotation's plan provides them. Once they are planned,
+  // `inspect` counts them as present. The empty list leaves out the logins of hosts that renew by themselves.
   await source.access?.plan(specs, []);
   const { name, anchors, chainPem, findings, signs } = await source.inspect(specs);
   const [blockingFinding] = findings.filter(({ severity }) => severity === 'stop');
@@ -204,6 +207,7 @@ function assertKnown({ profile: { name }, state, loss, isLost, commands }: First
 /** The CA that an anchor rotates away from. If client and peer CAs are being merged, that is both of them. */
 function getOldCa({ client, peer }: ControllerState['ca'], anchor: Anchor, { ca: { peers } }: Profile): CaPart {
   const oldCa = anchor === 'peer' && peer ? peer : client;
+  // With --lost, this computer may not have the old CA.
   if (oldCa === undefined) return { certificatePem: '' };
   const mergedPems = peers === 'same' && peer ? [peer.certificatePem] : [];
   return {

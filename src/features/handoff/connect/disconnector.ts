@@ -125,6 +125,7 @@ export class Disconnector implements ClientUpdater {
           return undefined;
         } catch (thrown) {
           run.signal.throwIfAborted();
+          // The action is reported as skipped for this reason, and the other hosts still follow.
           return this.#warn(step.on.copy, thrown);
         }
       });

@@ -1,5 +1,6 @@
 #!/bin/sh
 # Written by etcd-wizard. Replaces the store in a Patroni configuration with this cluster's etcd3 section.
+## patroni.ts fills in the names between at signs. SECTION is the path of the file with the etcd3 section.
 @FIXED_PATH@
 set -eu
 umask 077
