@@ -145,6 +145,7 @@ export function paragraph(given: string, cells: number, options: ParagraphOption
   if (rows.length === 1) return withCommand(rows, toShownText(command));
   const { role, indent = 0, mark } = options;
   const sentence = text.slice(0, -command.length).trimEnd();
+  // `renderCommand` leaves its last column free, so `cells + 1` gives the command the paragraph's whole width.
   if (sentence === '') return renderCommand(command, cells + 1, indent, role);
   const hangingIndent = mark === undefined ? 2 : width(mark) + 1;
   return [...wrapText(sentence, cells, options), ...renderCommand(command, cells + 1, indent + hangingIndent, role)];
@@ -185,6 +186,7 @@ export const notice = (severity: keyof typeof MARKS, text: string, cells: number
 export function renderStep(step: string, cells: number, indent: number): Line[] {
   const text = nameProgram(step);
   if (isShellCommand(text)) return renderCommand(text, cells, indent, 'accent');
+  // `isCommand` also covers other text to copy, such as a flag or a line of YAML, which is not folded for a shell.
   const role = isCommand(text) ? 'accent' : undefined;
   return width(text) + indent + 1 <= cells
     ? [line(' '.repeat(indent), span(text, role))]

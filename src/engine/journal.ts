@@ -13,12 +13,15 @@ import type { ConvergeOptions, Operation } from './options.ts';
 
 type Run = Pick<ConvergeOptions, 'operation' | 'state' | 'now' | 'profileName' | 'takeOver' | 'embedded'>;
 
-/** The operation's journal entry. One that defines none is entered as a replay. */
+/**
+ * The operation's journal entry. An operation that defines none is entered as a replay. `decided` holds the choices
+ * made at the start, for the run that continues the operation.
+ */
 const getEntry = ({ journal }: Operation) => ({ kind: 'replay' as const, members: [], decided: {}, ...journal });
 
 /**
- * The command that resumes the run after an interruption. A replay repeats --take-over, because it would stop without
- * that flag.
+ * The command that resumes the run after an interruption. An operation sets `resume` only if that differs from its
+ * `command`, and a replay has neither. A replay repeats --take-over, because it would stop without that flag.
  */
 export const getResumeCommand = ({
   operation: { resume, command },
@@ -69,7 +72,7 @@ export function isFinishedBy(
 ): boolean {
   // A restore replaces the cluster's data, so nothing is left of an earlier operation.
   if (isRestore(operation)) return true;
-  // `allowed.off` lists the members that are down or skipped.
+  // A renewal replaces only certificates, and `allowed.off` lists members that are down or skipped.
   const doesWholeReplay =
     !postponesOtherWork(operation) && !isRenewal(operation) && operation.allowed.off === undefined;
   if (doesWholeReplay && getJournalKind(entry, journalKinds).isFinishedByReplay) return true;

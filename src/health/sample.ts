@@ -34,6 +34,7 @@ export async function sampleEndpoint(client: EndpointClient, endpoint: Endpoint)
     endpoint,
     at,
     reachable: failure === undefined || (failure.stage !== 'dns' && failure.stage !== 'tcp'),
+    // `client.tls` is 'none' until the member has answered. Until then, the failure tells who refused the handshake.
     tls: failure === undefined || client.tls !== 'none' ? client.tls : failure.tls,
     healthy: false,
     alarms: [],
@@ -88,6 +89,7 @@ async function readThroughQuorum(client: EndpointClient, fields: Partial<Sample>
     // Only an error from etcd itself or a missing answer says something about the quorum.
     if (!(thrown instanceof EndpointError) || (thrown.stage !== 'etcd' && thrown.kind !== 'silent')) throw thrown;
     // An unanswered read shows a lost quorum only if the member itself still answers. Otherwise this call throws.
+    // A status that was denied is not requested again, because the denial would be thrown too.
     if (thrown.kind === 'silent' && fields.denied === undefined) await client.status();
     // A denied read counts as healthy, as in etcdctl: etcd checks the permission after the quorum has confirmed the read.
     if (thrown.kind !== 'denied') {

@@ -23,6 +23,7 @@ import type { HostView } from './view.ts';
 /** The version that a member runs or last ran, if known. */
 export function getPresentVersion(view: HostView): string | undefined {
   // `process` is the member's running etcd, and `podVersion` the version in a static pod's manifest.
+  // `archive.installed` is the host's active version, if that came from an archive.
   const { facts, process, hasStarted, archive, podVersion } = view;
   if (podVersion !== undefined) return hasStarted ? podVersion : undefined;
   if (process?.version !== undefined) return process.version;
@@ -69,7 +70,8 @@ export function listProgramChanges(view: HostView): string[] {
 /** Sends and unpacks the archive without touching the running program. */
 export function planArchiveTransfer({ name, archive }: HostView): Action[] {
   if (!archive?.needsTransfer || archive.entry === undefined) return [];
-  // `entry` is the archive as the profile names it, and `fact` what this computer found in it.
+  // `entry` is the archive as the profile names it, and `fact` what this computer found in it, such as its top-level
+  // folder (`top`).
   const { entry, fact, version = '', sha256 = '' } = archive;
   const file = posix.basename(getArchiveSource(entry).replace(/[?#].*$/, ''));
   const folder = getVersionFolder(version);
@@ -88,15 +90,16 @@ export function planArchiveTransfer({ name, archive }: HostView): Action[] {
 /** Activates the unpacked version. A running member keeps the old one until its restart. */
 export function planProgramSwitch({ name, archive }: HostView): Action[] {
   if (!archive?.needsSwitch || archive.entry === undefined) return [];
-  const { version = '', installed } = archive;
+  const { version = '', installed: activeVersion } = archive;
   return planAction('switch-etcd', name, {
     title: t`activate etcd ${version} (${getProgramLink('etcd')})`,
-    why: explainSwitch(installed, version),
+    why: explainSwitch(activeVersion, version),
     commands: [
       `ln -sfn ${posix.basename(getVersionFolder(version))} ${CURRENT}`,
       `ln -sfn ${getLinkTarget('etcd')} ${getProgramLink('etcd')}`,
     ],
     version,
+    // Programs that the wizard did not install, at the paths where the symlinks belong.
     replace: archive.conflicting,
   });
 }
@@ -111,6 +114,7 @@ function explainSwitch(activeVersion: string | undefined, wantedVersion: string)
 /** Takes away the links to a release archive, and puts back the programs that they replaced. The release's own folder stays. */
 export function planReturnToPrevious({ name, returnsTo }: HostView): Action[] {
   if (returnsTo === undefined) return [];
+  // 'mend' is the general action that runs its commands as shown.
   return planAction('mend', name, {
     id: `return-to-package:${name}`,
     title: t`reactivate the previous etcd (${returnsTo.path})`,

@@ -94,16 +94,21 @@ export async function inspectProfile(
   const { profile } = loaded;
   const state = embedded?.state ?? new ClusterState(io.paths.state, profile.name);
   const journalKinds = io.features?.journalKinds;
-  const { known: savedState, unfinished, running } = await readProgress(state, quote(profile.name), journalKinds);
+  const {
+    known: savedState,
+    unfinished,
+    running: otherRun,
+  } = await readProgress(state, quote(profile.name), journalKinds);
   const scope = await buildProfileScope(io, profile, state, savedState);
   const located = locateProfile(profile, embedded?.folders);
   located.hosts = withLastSeen(located.hosts, savedState);
   const [gathered, programs, hasOutdatedCa] = await withHosts(io, located, options, async (opened) => {
-    // "Withheld" hosts get no login, because they may have been stolen. See returned-hosts.ts for "returned" ones.
-    const sources = embedded ? SANDBOX : readWarningSources(io, loaded, state, opened);
+    const warningSources = embedded ? SANDBOX : readWarningSources(io, loaded, state, opened);
+    // "Returned" hosts run their member again, although a restore or rescue left them out. "Withheld" hosts get no
+    // login, because they may have been stolen.
     const returnedHosts = findReturnedHosts({ profile, state }, opened, options.signal);
     const warnings = returnedHosts.then((hosts) => [...warnOfWithheld(opened), ...hosts.warnings]);
-    const found = await addWarnings(gather(io, scope, located, opened, options), sources, warnings);
+    const found = await addWarnings(gather(io, scope, located, opened, options), warningSources, warnings);
     found.returnedHosts = (await returnedHosts).running;
     const hasOutdatedCa =
       !embedded && (await (await loadDiagnosis()).hasNewerCa(found, savedState, opened, options.signal));
@@ -144,7 +149,8 @@ export async function inspectProfile(
   const advisedFindings = adviseOnWithheld(diagnosis.findings, savedState.withheld ?? [], profile.name);
   const clusterFindings = hasOutdatedCa ? adviseOnNewerCa(advisedFindings, profile.name) : advisedFindings;
   const findings = hasProof ? [...clusterFindings, ...programs.findings] : [...programs.findings, ...clusterFindings];
-  if (running) diagnosis.running = running;
+  // Another etcd-wizard process is working on the cluster.
+  if (otherRun) diagnosis.running = otherRun;
   const [firstUnfinished] = unfinished;
   if (firstUnfinished !== undefined)
     diagnosis.unfinished = { ...firstUnfinished, isBlocking: isBlockingReplay(savedState, journalKinds) };
@@ -193,7 +199,8 @@ export async function gatherEndpoints(
   const evidence = await gatherWithFiles(io, given, async (files, withoutClient) => {
     const scope = { source: 'endpoints', files, withoutClient, pasted, clientUrls, breakTie } as const;
     const gathered = await gather(io, scope, located, opened, options);
-    // Later inspections stay with this cluster, because a repair changes the evidence by which it was chosen.
+    // If a host runs several clusters, `clusters` names one etcd instance of each, the inspected one first. Later
+    // inspections stay with that one, because a repair changes the evidence by which it was chosen.
     located.instance ??= gathered.clusters?.[0];
     return gathered;
   });

@@ -36,6 +36,7 @@ export async function readRecreation(
   const { manager } = etcd;
   const compose = manager?.container?.compose;
   if (manager === undefined || compose === undefined) return undefined;
+  // `tool` is docker or podman, and `owner` the account that owns the container ('' for root).
   const { owner = '', tool = '', name: id, launch: present } = manager;
   const ask = async (question: string, ...words: string[]): Promise<string> => {
     const { code, stdout } = await transport.exec(SCRIPT, {
@@ -57,6 +58,7 @@ export async function readRecreation(
 
   // A service that is built may name no image. Compose then reuses the name of the present one.
   const imageName = toText(getField(service, 'image')) || (present.image ?? '');
+  // The script prints three lines of JSON. The image is null if the host does not have it.
   const [container, image, hasWalInContainer] = (await ask('inspect', tool, id, imageName)).split('\n').map(parseJson);
   const presentId = toText(getField(container, 'Image'));
   if (presentId === '') return undefined;
@@ -79,6 +81,7 @@ export async function readRecreation(
   // An entry point may add settings, which only the process shows. They stay unless the service changes them.
   const readNext = (flag: string) =>
     nextSettings.get(flag) === presentSettings.get(flag) ? getSetting(etcd, flag) : (nextSettings.get(flag) ?? '');
+  // `from` is the host's folder or file that the new container would have at that path.
   const movedMount = present.mounts?.find(
     ({ containerPath, hostPath }) => toHostPath(containerPath, next.mounts).from !== posix.normalize(hostPath),
   );

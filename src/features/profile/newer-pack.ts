@@ -18,7 +18,8 @@ import { readStateFiles, type StateFiles } from '../../state/packed-files.ts';
 const CLIENT_LOG = 'issued-clients.ndjson';
 /**
  * State files that are deleted here if the newer pack lacks them, because they are then obsolete: those of unfinished
- * work, and those of the CAs. Other files that only this computer has, such as a client's key, stay.
+ * work, those of the CAs, and the wizard's internal client bundles, whose names start with a dot. Other files that only
+ * this computer has, such as a client's key, stay.
  */
 const OBSOLETE_IF_ABSENT =
   /^(?:rotation\.json|operations\.json|requests\/|(?:next-)?(?:peer-)?ca(?:-key|-chain)?\.pem|clients\/\.)/;
@@ -39,6 +40,7 @@ function listAuthorities(files: StateFiles): string[] {
  */
 export async function isNewerPack(state: ClusterState, files: StateFiles): Promise<boolean> {
   const [{ ca, provedAt: verifiedAt = 0 }, lastApplied] = await Promise.all([state.read(), readLastApplied(state)]);
+  // `ca.client` is the CA of the client port. Without it, nothing shows that the pack is of the same cluster.
   if (ca.client === undefined) return false;
   const packAuthorities = listAuthorities(files);
   if (!inspectCertificates(ca.client.certificatePem).every((each) => packAuthorities.includes(identifyAuthority(each))))

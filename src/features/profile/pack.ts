@@ -89,7 +89,7 @@ export async function promptPassphrase(prompter: Prompter, isNew: boolean): Prom
  * @returns a function that writes the pack to an absolute path, and returns warnings and instructions for the user
  * @throws WizardError `bad-input` if there is no state to pack
  */
-export async function preparePack(io: CommandIo, { profile, text, stored, path }: LoadedProfile) {
+export async function preparePack(io: CommandIo, { profile, text, stored: isSavedProfile, path }: LoadedProfile) {
   const { name, notify } = profile;
   const state = new ClusterState(io.paths.state, name);
   const files = await readStateFiles(state.folder, name);
@@ -106,14 +106,15 @@ export async function preparePack(io: CommandIo, { profile, text, stored, path }
     const { checkPackedSecrets } = await import('../handoff/connect/secrets.ts');
     const warnings = [
       ...describeGaps(profile, pack),
-      ...(await checkPackedSecrets(io, profile, stored ? name : path)),
+      ...(await checkPackedSecrets(io, profile, isSavedProfile ? name : path)),
       ...(lacksSecret
         ? [
             t`The export does not include the alert service’s secret. To add it, run "etcd-wizard notify ${name}" and export again.`,
           ]
         : []),
     ];
-    if (kitFolder !== undefined) return warnings;
+    const isPartOfKit = kitFolder !== undefined;
+    if (isPartOfKit) return warnings;
     return [
       ...warnings,
       hasOwnAuthority(profile)
@@ -182,7 +183,8 @@ export async function openPacked(
     const text = rewriteProfile(packed.profile, withOwnSsh(file, saved.file));
     return { name, profile: readProfile(text, path).profile, text, files, saved, isUpdate: true };
   }
-  // A profile of the same cluster that was imported without its state may be replaced. Any other may not.
+  // A saved profile may be replaced only if it is of the same cluster, and this computer has no state for that cluster
+  // (`isUnknownHere`), as after an import of the profile alone.
   if (saved && !(isSameCluster(saved.profile, profile) && isUnknownHere(await state.read())))
     throw new WizardError('bad-input', t`A saved profile named ${name} already exists.`, {
       why: t`Overwriting a profile would permanently lose what it records about its cluster. Nothing was changed.`,

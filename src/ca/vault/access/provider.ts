@@ -70,6 +70,7 @@ export class AccessProvider {
     const gapsWithTasks = gaps.map((gap) => {
       const lacksSecret = gap.lacks === 'secret';
       const mayResetPassword = gap.isForHost && interaction.readsPlans === true;
+      // A login's `principals` and an identity's `subjects` are both the names of the members and clients that use it.
       const tasks = listLogins(profile)
         .filter(({ principals }) => principals.some((each) => gap.identity.subjects.includes(each)))
         .flatMap((login) => selectTasks(adminView.steps, { login, lacksSecret, mayResetPassword }));
@@ -113,6 +114,7 @@ export class AccessProvider {
     if (task === undefined || this.#adminSession === undefined)
       throw new WizardError('bug', t`No step for ${actionId}.`);
     const secret = await this.#createSecret(task);
+    // The empty list stands for the other steps, which only the creation of an intermediate CA reads.
     await performTask(this.#adminSession, { ...task, secret }, [], this.#options.now());
     this.#client.forgetAnswers();
     // The login now has a secret, so its gap is closed, and the admin's token no longer signs in its place.
@@ -151,10 +153,9 @@ export class AccessProvider {
     const mayAskForToken = (await isPreparedByWizard(profile.name, state)) || (await this.#hasNewLogin(gaps));
     this.wantsAdmin = mayAskForToken;
     if (!mayAskForToken && this.#sources.given?.token === undefined) return undefined;
-    const adminView = await this.#admin.read(
-      steps,
-      mayAskForToken ? gaps.flatMap(({ identity }) => identity.subjects) : [],
-    );
+    // With no subjects to name, the user is not prompted.
+    const subjectsInPrompt = mayAskForToken ? gaps.flatMap(({ identity }) => identity.subjects) : [];
+    const adminView = await this.#admin.read(steps, subjectsInPrompt);
     // A missing auth method is a mistake in the profile, or a task for `vault prepare`.
     const lacksMethod = adminView?.steps.some((each) => each.step.kind === 'auth' && each.state.state !== 'done');
     return lacksMethod ? undefined : adminView;

@@ -45,7 +45,8 @@ export async function testClient({
   // The service, processes or unit that use the file. `launch` describes what starts the client.
   const use = file === undefined ? {} : await host.findUse(writtenConfig, file);
   // A script that the user has started by hand gets nothing from a unit that also runs it.
-  const launch = shell === undefined || use.service !== undefined ? use.launch : undefined;
+  const isStartedByHand = shell !== undefined;
+  const launch = !isStartedByHand || use.service !== undefined ? use.launch : undefined;
   const config = doubtLaunchVariables(writtenConfig, launch);
   const { context, gaps } = await findContext(host, { ...use, config, file, launch, shell }, user);
   const { account } = context;
@@ -54,6 +55,7 @@ export async function testClient({
     readSystemCas(host, config),
   ]);
   const dialed = await probeAll(config.endpoints, (each) => prober.probe({ ...clientFiles, account }, each));
+  // If the client's only endpoint is a loopback port that refuses, the probe may be replaced by one of the host's etcd.
   const probes = await findLocalMember(host, config, dialed, signal);
   // `place`: the folder and owner for any new files. Only a folder in the login's home can do without root.
   const place = await findPlace(host, { ...clientFiles, ...use, file, account });
@@ -81,8 +83,8 @@ export async function testClient({
   };
   const dialer = enterNetwork(host, config);
   for (const probe of probes) probe.otherServer = await findOtherServer(dialer, test, probe, signal);
-  // A timeout looks like a lost quorum. If the member serves this computer, it is reported only as not checked (a
-  // gap).
+  // A timeout looks like a lost quorum. If the member answers this computer (`isServing`), the request is reported
+  // only as not checked (a gap).
   for (const { probe, id } of listFailures(test)) {
     if (id !== 'majority-lost' || !probe.isServing) continue;
     probe.answer = undefined;
@@ -139,6 +141,7 @@ async function probeAll(
   const ownProbes = await Promise.all(endpoints.map(probe));
   const listingProbe = ownProbes.find(({ advertised }) => advertised !== undefined);
   if (listingProbe === undefined) return ownProbes;
+  // `name` is the name that the client expects in the server's certificate. It is absent if the client checks none.
   const { setting, name } = listingProbe.endpoint;
   const urls = unique(listingProbe.advertised ?? []).filter(
     (url) => /^https?:\/\/[\w.:[\]-]+$/.test(url) && URL.canParse(url) && !endpoints.some((each) => each.url === url),

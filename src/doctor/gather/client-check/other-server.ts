@@ -30,10 +30,12 @@ export async function findOtherServer(
   probe: Probe,
   signal: AbortSignal,
 ): Promise<OtherServer | undefined> {
+  // `localMember` means that nothing listens at the endpoint, so there is no server to identify.
   if (probe.localMember !== undefined || probe.answer?.kind === 'ok') return undefined;
   const kind = (await isApiServer(host, test, probe)) ? 'api-server' : await classifyServer(host, test, probe);
   if (kind === undefined) return undefined;
   const member = await findMemberPort(host, test, probe, signal);
+  // The API server is recognized by its response. Any other server is reported only if a member's port is found too.
   if (kind === 'api-server') return { kind, memberPort: member && getPort(member.endpoint.url) };
   if (member === undefined) return undefined;
   if (kind === 'unidentified' && !(await isMeantForMember(host, test, probe, member))) return undefined;
@@ -76,6 +78,7 @@ function cannotUseServer(test: ClientTest, probe: Probe): boolean {
   const [failure] = listFailures({ ...test, probes: [probe] });
   if (failure === undefined) return false;
   if (failure.id === 'proxy-without-http2') return true;
+  // An answer of the kind `other` is in another protocol than the request.
   if (test.config.api === 'grpc' && probe.answer?.kind === 'other') return true;
   // `plain` is the protocol that the port turned out to speak.
   if (probe.port.plain !== (isSecure(probe) ? 'tls' : 'http')) return true;
@@ -86,6 +89,7 @@ function cannotUseServer(test: ClientTest, probe: Probe): boolean {
 async function classifyServer(host: ClientHost, test: ClientTest, probe: Probe) {
   const { endpoint, port, answer } = probe;
   if (isEtcdAnswer(test, probe) || answer?.kind === 'timeout' || !cannotUseServer(test, probe)) return undefined;
+  // The port speaks neither TLS nor HTTP.
   if (port.plain === 'other') return 'other-service';
   if (port.plain !== 'tls' && port.plain !== 'http') return undefined;
   // A member would log each further request as rejected.
@@ -110,7 +114,10 @@ async function classifyServer(host: ClientHost, test: ClientTest, probe: Probe) 
   return parseFields(response.body).health === undefined ? 'other-service' : undefined;
 }
 
-/** @returns a member's client port at the address that the client dials */
+/**
+ * @returns a member's client port at the address that the client dials; undefined if none answers, or if the client
+ * already dials a member's port
+ */
 async function findMemberPort(host: ClientHost, { cluster }: ClientTest, { endpoint }: Probe, signal: AbortSignal) {
   const savedUrls = cluster?.members.map(({ clientUrl }) => clientUrl) ?? [];
   const memberPorts = [...savedUrls, ...(await host.listMemberUrls())].map(getPort);

@@ -35,6 +35,7 @@ export function listMissingBackups(record: RepairRecord, states: ReadonlyMap<str
     const [first] = group;
     if (first === undefined) continue;
     const { login, host, folder: path } = first;
+    // Undo scripts: `absent` ones were deleted or never written, and `incomplete` ones lack a file to put back.
     const { absent = [], incomplete = [] } = states.get(login) ?? {};
     const finished = listFinished(record, login);
     const isLost = (script: string) =>
@@ -44,6 +45,7 @@ export function listMissingBackups(record: RepairRecord, states: ReadonlyMap<str
     const mayBeLost = record.finished === undefined && group.every(({ script }) => absent.includes(script));
     if (isCertain || mayBeLost) missing.push({ login, host: host || t`this computer`, path, isCertain });
   }
+  // `CLIENT` is this computer. It has no undo scripts, so `incomplete` lists the missing backups themselves.
   for (const path of states.get(CLIENT)?.incomplete ?? [])
     missing.push({ login: CLIENT, host: t`this computer`, path, isCertain: true });
   return missing;

@@ -70,6 +70,7 @@ export function planUndo(record: RepairRecord, cluster: Cluster, states: Readonl
     const isPending = stage.scripts.some((path) => listPending(stage.login).includes(path));
     return member && isPending ? { member, stage } : [];
   });
+  // A stage `isLoaded` if the repair restarted the member with its changes.
   const runsWithRepair = (member: MemberEvidence): boolean =>
     record.stale.includes(toStaleKey(member)) ||
     pending.some(({ stage }) => isRecordOf(member, stage) && stage.isLoaded);
@@ -88,8 +89,11 @@ export function planUndo(record: RepairRecord, cluster: Cluster, states: Readonl
       return stage !== undefined && needsRestartAtOnce(stage);
     };
     const restores = pending.map(({ member, stage }) => {
+      // A stale member may still read the files that the repair created, so `restore` leaves them in place.
       if (!needsRestartAtOnce(stage)) return builder.restore(member, stage, stale.includes(member));
-      return builder.restart(member, stage, stage === findFinalStage(member) ? [stage] : []);
+      // The files that these stages created are moved aside once the member is healthy again.
+      const unusedStages = stage === findFinalStage(member) ? [stage] : [];
+      return builder.restart(member, stage, unusedStages);
     });
     const toRestart = mayRestart ? stale.filter((member) => !isRestartedByUndo(member)) : [];
     return [
@@ -163,6 +167,7 @@ function toUndoPlan(undo: Omit<Undo, 'plan'>, pending: readonly { member: Member
     return { host, text, commands: tasks.flatMap(({ commands }) => commands) };
   });
   const folders = unique(pending.flatMap(({ stage }) => stage.scripts.map((path) => posix.dirname(path))));
+  // A `registration` changed the member's peer URL. A switch to https is reverted, but a move to a new address is not.
   const moved = pending.filter(({ stage }) => stage.registration?.isToHttps === false).map(({ member }) => member.name);
   const texts = {
     backups: folders.length > 0 && t`The repair’s files are kept in ${formatList(folders)}.`,

@@ -79,6 +79,7 @@ function renderFiles(
     header,
     init,
     isAlpine: manager === 'apk',
+    // Both are paths on the host. The copy script takes the snapshot first, so it replaces the other as the job.
     script: copies ? COPY_FILE : SAVE_SCRIPT,
     description: 'Save the data of this host’s etcd member',
     timerDescription: 'Save the data of this host’s etcd member when it is time',
