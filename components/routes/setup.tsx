@@ -15,9 +15,12 @@ import { withRecovery } from './recovery.tsx';
 
 export function openWizard(app: Router, services = app.services): void {
   const onSaved = ({ name }: { name: string }, draft: WizardDraft) => {
+    // No cluster page leads to this run, so there is none to go back to.
     app.page = undefined;
-    // Selects the cluster on the home screen, which opens if the user only saves it and says that Enter sets it up.
+    // A user who only saves the profile returns to the home screen. The new cluster is selected there, so that Enter
+    // sets it up.
     app.memory.chosen = name;
+    // The cached list lacks the new profile.
     app.memory.profiles = undefined;
     openRun(app, name, { leaveAfter: true, draft });
   };
@@ -47,6 +50,7 @@ function continueBlockedRun({ place }: Router, name: string, next: RunOptions): 
   if (!writesNames || place?.run?.name !== name) return next;
   const { options: blockedOptions } = place.run;
   const { operation = toReplay(blockedOptions.draft?.answers) } = blockedOptions;
+  // `fixes` is set if the run fixes the findings of a doctor's report.
   const isPlainReplay = operation.kind === 'replay' && !operation.renew && !blockedOptions.fixes;
   if (!isPlainReplay && operation.kind !== 'settings') return next;
   return { ...blockedOptions, operation: { ...operation, writesNames: true } };
@@ -83,9 +87,9 @@ export function openRun(app: Router, name: string, requestedOptions: RunOptions 
       // After a signal the user may be gone, so the screen closes itself. The summary stays in the terminal.
       shouldClose={(result) => result.outcome === 'declined' || signal.aborted}
       canChange={draft !== undefined}
-      onDone={(result, change) =>
-        change !== undefined && draft !== undefined && !signal.aborted
-          ? openWizard(app, withSavedDraft(services, { ...draft, current: change }, name))
+      onDone={(result, questionToReopen) =>
+        questionToReopen !== undefined && draft !== undefined && !signal.aborted
+          ? openWizard(app, withSavedDraft(services, { ...draft, current: questionToReopen }, name))
           : leaveRun(app, name, options, result)
       }
       onRetry={() => openRun(app, name, options)}
@@ -100,6 +104,7 @@ function leaveRun(app: Router, name: string, options: RunOptions, result: RunRes
   const { outcome } = result;
   // A stale status "new" would keep the cluster's health pane closed.
   if (outcome === 'healthy' || outcome === 'removed') app.memory.statuses.delete(name);
+  // `pane` is set only for a run in the sandbox, the practice cluster on this computer.
   if (options.pane === undefined) app.messages.addResult(name, options.operation, result);
   if (app.options.signal.aborted) {
     options.pane?.source.close();

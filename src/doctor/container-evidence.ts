@@ -18,7 +18,9 @@ export interface ContainerEvidence {
   id?: string;
   /** Absent with host networking. `ports`: published ports. */
   network?: { addresses: string[]; ports: { inside: number; outside?: number }[] };
+  /** Its addresses and names on each network that it has joined. */
   networks?: ContainerNetwork[] | undefined;
+  /** The entries that were added to its /etc/hosts: addresses by name. */
   extraHosts?: Record<string, string> | undefined;
   /** How its host reaches what the container knows by these names and addresses. */
   routes?: ContainerRoute[];
@@ -34,7 +36,9 @@ export interface ContainerRoute {
   host: string;
   /** Absent: every port. */
   port?: number;
+  /** The address that the host dials in place of `host`. */
   address?: string;
+  /** Why it cannot be dialed: that container does not run, or the host has no route to its network. */
   obstacle?: 'stopped' | 'unreachable';
 }
 
@@ -56,7 +60,10 @@ export interface ComposeEvidence extends ComposeService {
 export interface Recreation {
   present: StartState;
   next: StartState;
-  /** `name`: as the service has it now. */
+  /**
+   * `name`: as the service has it now. `presentId`: the short id of the present container's image. `isSame`: Compose
+   * would use that very image again, without a pull or a build.
+   */
   image: { name: string; presentId: string; isSame: boolean };
   /** A folder of the host that the new container would not have in the same place. */
   movedMount?: string | undefined;

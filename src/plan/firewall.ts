@@ -69,6 +69,7 @@ function listIptablesCommands(rules: readonly Rule[], facts: HostFacts, isIpv6: 
 function listNftCommands(rules: readonly Rule[], facts: HostFacts, isIpv6: boolean): string[] {
   const { firewallChains = [], firewallFile } = facts;
   const family = isIpv6 ? 'ip6' : 'ip';
+  // Each chain is given as "FAMILY TABLE CHAIN". The family inet covers both IPv4 and IPv6.
   const chains = firewallChains.filter((chain) => chain.startsWith('inet ') || chain.startsWith(`${family} `));
   const script = chains
     .flatMap((chain) =>

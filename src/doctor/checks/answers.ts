@@ -1,6 +1,9 @@
 /**
  * Explains a failed connection to a member by what listens and answers at the dialed address: another port, another
  * address, a proxy without a backend, a hung process.
+ *
+ * A dial's `plain` is how the port reacted to a short plain-text request: it spoke `http`, `tls` or an `other`
+ * protocol, stayed `silent`, or `closed` the connection.
  */
 
 import { t } from '../../base/language.ts';

@@ -60,6 +60,7 @@ function readRow(row: string, before: string): PrintedCertificate | undefined {
 const isComplete = (rows: readonly string[]): boolean =>
   rows.some((row) => /^Version: 3\b/.test(row)) && rows.filter((row) => /^Signature Algorithm:/.test(row)).length > 1;
 
+/** "MD5(stdin)= HEX" from openssl, "HEX  -" from md5sum, or "Modulus=HEX". */
 const DIGEST = /^(?:(?:[\w-]*\()?(?:stdin|-)\)?\s*=\s*|Modulus=)?(?<digest>[\da-fA-F]{32,2048})(?:\s+-)?$/;
 
 /**

@@ -70,6 +70,7 @@ async function chooseNewCa(io: CommandIo, target: Target, options: RotateOptions
   const { name, loaded, current } = target;
   const continuesTheft = isTheftContinued(target, options);
   const newCa: NewCa = { continuesTheft, isLost: options.lost, allPhases: options.allPhases };
+  // `--lost` can be combined with `--stolen`. `loss` is then 'stolen', and only `isLost` records the other flag.
   if (options.stolen || continuesTheft) newCa.loss = 'stolen';
   else if (options.lost) newCa.loss = 'lost';
   const continuesRotation = current !== undefined && (!options.stolen || continuesTheft);
@@ -82,6 +83,7 @@ async function chooseNewCa(io: CommandIo, target: Target, options: RotateOptions
   const { askNewCa, assertSameCa, toCaFlags } = await import('./new-ca.ts');
   if (!continuesRotation)
     return { ...newCa, ca: await askNewCa(io, loaded.file, answers), caFlags: toCaFlags(answers) };
+  // A continued rotation has its CA already. `withoutCa` is this command without the flags that describe a CA.
   assertSameCa(loaded, formatCommands(name, newCa).withoutCa, answers);
   return newCa;
 }
@@ -117,8 +119,10 @@ export async function rotateInApp(
   const current = await new ClusterState(io.paths.state, loaded.profile.name).cas.rotation();
   const given: RotateOptions['given'] = toSelfSigned && current === undefined ? { caSource: 'self-signed' } : {};
   const newCa = await chooseNewCa(io, { name, loaded, current }, { lost: isLost, given });
+  // The run that began the rotation has taken the precautions, so only their advice is repeated.
+  const hasTakenPrecautions = true;
   if (newCa.continuesTheft)
-    newCa.advice = (await (await import('./theft/run.ts')).shutOutThief(io, name, {}, true)).advice;
+    newCa.advice = (await (await import('./theft/run.ts')).shutOutThief(io, name, {}, hasTakenPrecautions)).advice;
   else if (isLost) newCa.advice = adviseKit(name);
   return rotateCaOperation.start(io, name, { ...newCa, goesOn: false }, run);
 }

@@ -1,4 +1,8 @@
-## Part of the facts script, whose functions and variables it uses.
+## Part of the facts script, whose functions and variables it uses. facts-report.sh waits for the background jobs.
+## - `etcd` is the path of the installed etcd, or empty. package-manager.sh sets `manager` and the command `dnf`.
+## - `within` is empty if the host has no `timeout` command.
+## - `say KEY FIELD` prints one record, and `prefixed KEY` makes a record of each line of its input.
+## The record `lists` says that the host has package lists. The line `@end STATUS` has the exit status of dnf.
 ## Reports the installed versions of etcd and OpenSSL. Looking up etcd's available version is slow on a Raspberry Pi, so
 ## it needs a question (`wanted`): `installs` on a host without etcd, or `upgrades` on a host with it.
 ## -C keeps dnf from downloading, so that only its own log changes on the host. Its messages show whether it had metadata. Of the versions

@@ -141,7 +141,7 @@ export const etcdctlApiVersion: Cause = {
         /flag provided but not defined: -(?:cacert|cert|key|endpoints|insecure-skip-tls-verify|prefix|write-out|w)\b/,
       ]),
     },
-    // The client says which release it needs.
+    // The client says which release it needs. A digit after a group's name is dropped, so each one fills {release}.
     {
       match: anyOf([
         /Detected Etcd version (?<has>\S{1,20}) is lower than (?<release>[\d.]+\d)/,

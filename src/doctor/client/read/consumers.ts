@@ -48,11 +48,13 @@ const listAllSections = parseOnce((source) =>
 
 /** The consumers of one section. Each address is one, because a job can have targets that are not etcd. */
 function listTargets(section: Section, { settings }: Rules, own: Own): Consumer[] {
-  const { urls = [], hosts = [], ...roles } = settings;
+  // `settings` has the program's setting names for each role: its addresses, and others such as the CA file.
+  const { urls = [], hosts = [], ...otherRoles } = settings;
   const fields = section.fields.filter(isReceived);
-  const values = Object.values(roles).map((keys) => findText({ fields }, keys));
+  const values = Object.values(otherRoles).map((keys) => findText({ fields }, keys));
   const { start: at, container, label } = section;
-  // Containers can share their lines through an anchor, so they are told apart by their `mount` functions.
+  // Containers can share their lines through a YAML anchor, so the offset does not identify one. Their `mount`
+  // functions, which add a mount, are compared only to tell them apart.
   const ownConnection = own.find(
     (each) => each.section.start === at && each.section.container?.mount === container?.mount,
   );
@@ -64,10 +66,12 @@ function listTargets(section: Section, { settings }: Rules, own: Own): Consumer[
     const isEtcd =
       !ownConnection?.rules.isGeneral || ownConnection.targets.some((each) => formatAddress(each.address) === text);
     // Another job or backend is reported by its name, and anything else by its address.
-    const name = !isOwn && label && !section.words ? label : text;
+    const isCommandLine = section.words !== undefined;
+    const name = !isOwn && label && !isCommandLine ? label : text;
     return { kind: 'address', at, name, settings: [text, values], isOwn: isOwn && isEtcd };
   });
-  // Prometheus finds further targets through service discovery, and they get the same settings.
+  // Prometheus finds further targets through service discovery, and they get the same settings. The targets of
+  // file_sd_configs are read from their files instead.
   const discoveries = section.fields
     .filter(({ key }) => /^(?!file_)\w+_sd_configs$/.test(key))
     .map(({ key }) => ({ kind: key, at, name: isOwn ? key : label || key, settings: values, isOwn: false }));
@@ -84,7 +88,7 @@ function listConnections(source: Source, own: Own): Consumer[] {
   );
 }
 
-/** Whether the connection was found by guessing, and not by a row of the table. */
+/** Whether the connection was found by guessing, and not by the rules of a known program in `CLIENTS`. */
 const isGuessed = ({ source, section, targets }: ConnectionSettings): boolean =>
   targets.length > 0 && listAllSections(source).every((each) => each.section.start !== section.start);
 
@@ -93,6 +97,7 @@ function listUnseen(source: Source, own: Own): Consumer[] {
   const sections = own.some(isGuessed)
     ? listSections(source, describeOtherClient())
     : listAllSections(source).map(({ section }) => section);
+  // `shared` has the settings that also reach such consumers, and the warning about that.
   return sections.flatMap(({ start: at, shared }): Consumer | [] => {
     if (shared === undefined) return [];
     return {
@@ -134,10 +139,12 @@ function listCommands(source: Source, own: Own): Consumer[] {
   if (!hasCommand && !isShellFile(source) && readUnit(source) === undefined) return [];
   const sections = [...listAllSections(source), ...own].map(({ section }) => section);
   const statements = new Set(sections.map((section) => section.words && findCommand(source, section)?.statement));
+  // A `stored` command is only the value of a variable or alias.
   const commands = readCommands(source).commands.filter(({ nesting }) => nesting !== 'stored');
   return commands.flatMap((command): Consumer | [] => {
     const { statement, words, variables, container } = command;
     const written = statement?.words.join(' ') ?? '';
+    // A YAML list of arguments has no statement. `MENTION` matches commands such as echo, which only name a program.
     if (statement === undefined || MENTION.test(written)) return [];
     const texts = words.map(({ text }) => text);
     const inherits = container !== undefined || (hasCommand && runsScript(command));
@@ -156,10 +163,11 @@ export const nameContainer = (node: YamlNode): string => node.key || (getText(no
 
 /** The containers, each with its variables and the content of the files that it mounts. */
 function listContainerSettings(source: Source, own: Own): Consumer[] {
-  const files = source.parts.filter((part) => part !== source.part);
+  // `parts` are all files that were read, and `part` is the one that defines the containers.
+  const otherFiles = source.parts.filter((part) => part !== source.part);
   const folder = posix.dirname(source.part.path ?? '');
   return listContainers(source).map(({ node, variables, container }) => {
-    const mounted = files.filter(({ path = '' }) =>
+    const mounted = otherFiles.filter(({ path = '' }) =>
       container?.mounts.some(({ host }) => host === path || (host !== folder && host === posix.dirname(path))),
     );
     return {
@@ -173,6 +181,7 @@ function listContainerSettings(source: Source, own: Own): Consumer[] {
 }
 
 export function listConsumers(source: Source, own: Own): Consumer[] {
+  // The launcher is the unit, script or manifest that starts the program.
   const launcher = source.launcher ?? source;
   return [
     ...listConnections(source, own),

@@ -31,8 +31,13 @@ export function writeYaml(text: string): string {
   return isPlain && !isOtherType ? text : JSON.stringify(text);
 }
 
+/** Limits on the work for one map, because the text may be anything that the user has pasted. */
+const MAX_COMPARED_KEYS = 200;
+const MAX_MERGED_MAPS = 9;
+const MAX_KEYS_PER_MERGED_MAP = 99;
+
 function findRepeated({ items }: YAMLMap.Parsed, children: YamlNode[]): YamlNode | undefined {
-  const keys = items.slice(0, 200).map(({ key }) => String(key));
+  const keys = items.slice(0, MAX_COMPARED_KEYS).map(({ key }) => String(key));
   const repeated = keys.find((key, index) => key !== '<<' && keys.indexOf(key) < index);
   return children.find(({ key }) => key === repeated);
 }
@@ -63,9 +68,9 @@ function resolveMergeKeys(ownChildren: YamlNode[]): YamlNode[] {
   const mergedChildren = ownChildren
     .filter(({ key }) => key === '<<')
     .flatMap((node) => (node.kind === 'list' ? node.children : [node]))
-    .slice(0, 9)
+    .slice(0, MAX_MERGED_MAPS)
     .reverse()
-    .flatMap(({ children }) => children.slice(0, 99))
+    .flatMap(({ children }) => children.slice(0, MAX_KEYS_PER_MERGED_MAP))
     .map((child): YamlNode => ({ ...child, isMerged: true }));
   return [...new Map([...mergedChildren, ...ownChildren].map((child) => [child.key, child])).values()];
 }
@@ -73,6 +78,7 @@ function resolveMergeKeys(ownChildren: YamlNode[]): YamlNode[] {
 /** Reads a `|` block, such as a file in a ConfigMap, as YAML of its own. */
 function convertBlock(source: Source, block: TextRange, all: YamlNode[]): void {
   const start = source.text.indexOf('\n', block.start) + 1;
+  // An indented "---" is no document marker to the parser. Spaces replace it, so that the offsets stay the same.
   const text = source.text.slice(start, block.end).replace(/^ *---$/m, (marker) => ' '.repeat(marker.length));
   for (const { contents, errors } of parse(text))
     if (contents && errors.length === 0) convert(source, contents, start, true, all);
@@ -119,6 +125,7 @@ function convert(source: Source, root: ParsedNode, offset: number, isInConfigMap
       isInConfigMap,
       children,
       values: listValues(source, node, valueRange, children),
+      // `children` has each key once, so fewer children than items suggest a repeated key.
       repeated: isMap(node) && children.length < node.items.length ? findRepeated(node, children) : undefined,
     };
     if (node?.anchor) anchors.set(node.anchor, result);
@@ -136,6 +143,7 @@ export const readYaml = parseOnce((source) => {
   const nodes: YamlNode[] = [];
   const read = (parsed: ReturnType<typeof parse>, start: number) =>
     parsed.flatMap(({ contents }) => (contents ? convert(source, contents, start, false, nodes) : []));
+  // A valid file is read as a whole. In a pasted text or a broken file, the YAML parts have to be found first.
   if (source.isFile && parseWhole(source).every(({ errors }) => errors.length === 0))
     return { nodes, roots: read(parseWhole(source), source.part.start), errorAt: undefined };
   const documents = findDocuments(source);

@@ -75,6 +75,7 @@ function warnOfReset(input: ProgramInput): Findings {
 function checkPodNetwork({ profile }: ProgramInput, all: readonly ProgramHost[]): Findings {
   const wanted = findPodSubnet(profile);
   const joined = all.find(hasJoined);
+  // kubeadm.sh reports the controller manager's --cluster-cidr as `pods`.
   if (wanted === undefined || joined === undefined || joined.found.get('pods')?.[0] === wanted) return [];
   return warn('pod-network-unused', [], {
     what: t`Kubernetes does not use the pod network ${wanted}.`,
