@@ -1,6 +1,6 @@
 /**
  * Gathers the input of a plan: facts (data collected from each host), TCP dials between the hosts, and the state of the
- * running cluster. An `embedded` cluster runs on this computer, and needs only a part of that.
+ * running cluster. An `embedded` cluster, that of `try`, runs on this computer and needs only a part of that.
  */
 
 import { asWizardError, type WizardError } from '../base/errors.ts';
@@ -120,7 +120,7 @@ export async function gather({
       // etcd does a reverse DNS lookup of a peer's unexpected source address, so the host is asked for the same
       // lookups.
       const reverse = listUnnamedSources(profile, listFacts(), name);
-      // The paths of systemd's drop-ins are known only from the first inspection.
+      // The paths of systemd's drop-ins are known only from the first inspection: `fragment` lists the unit's files.
       const dropIns = hostFacts.services.etcd?.fragment?.match(/\/\S+\/etcd\.service\.d\/\S+/g) ?? [];
       if (wasReadTooEarly || reverse.length + dropIns.length > 0) await inspect(target, { reverse, dropIns });
     }),
@@ -138,6 +138,7 @@ export async function gather({
  * here. Links that were asked for as `paths` stay.
  */
 function withoutDanglingLinks(facts: HostFacts, { paths = [] }: FactQuestions): HostFacts {
+  // Only a dangling link has the kind 'link'. Any other has the kind of its target.
   const isKept = ({ kind, path }: FileFact) => kind !== 'link' || paths.includes(path);
   return { ...facts, files: Object.fromEntries(Object.entries(facts.files).filter(([, file]) => isKept(file))) };
 }

@@ -117,6 +117,7 @@ export function openTls(
   address: EndpointAddress,
   context: SecureContext,
   options: {
+    /** Whether `context` has a client certificate. It only helps to explain a failure. */
     clientCertificate: boolean;
     timeoutMs: number;
     chain: string[];

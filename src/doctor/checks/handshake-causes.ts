@@ -54,6 +54,8 @@ export const checkHandshakes = memoize((evidence: Evidence): Verdict[] => {
       return { ...observation, hosts: [chooseBlamedHost(all, sameCause, handshake)] };
     // A finding has one title for all of its hosts, so the title can name a member only if no other one has the fault.
     const hasOnePresenter = sameCause.every((each) => each.handshake.presenter === handshake.presenter);
+    // This covers a copied server certificate. A copied peer certificate has a cause of its own: see
+    // `detectCopiedCertificate`.
     if (hasOnePresenter && observation.id === 'server-san-missing')
       return { ...observation, ...blameCopy(handshake, evidence) };
     return observation;
@@ -105,6 +107,7 @@ function toVerdict(evidence: Evidence, handshake: Handshake, problem: VerifyProb
   switch (problem.code) {
     case 'malformed':
     case 'unhandled-critical-extension':
+      // Go releases differ in what they parse, so a file that the running etcd has accepted is no fault.
       return isReadByEtcd(evidence, presenter, presented.path) ? undefined : buildVerdict('certificate-malformed');
     case 'expired':
     case 'not-yet-valid':
@@ -117,6 +120,7 @@ function toVerdict(evidence: Evidence, handshake: Handshake, problem: VerifyProb
       return buildVerdict(classifyNameMismatch(handshake), { text: describeNameMismatch(handshake, evidence) });
     case 'incompatible-usage':
       if (isAllowedByLeaf(handshake)) return buildVerdict('ca-usage-limited', findLimitedCa(handshake));
+      // Despite its name, this id stands for a missing serverAuth on the client port too.
       if (purpose === 'server') return buildVerdict('peer-without-server-auth');
       return buildVerdict(port === 'peer' ? 'peer-without-client-auth' : 'client-without-client-auth');
     case 'issuer-not-ca':

@@ -30,6 +30,7 @@ export const isVerified = ({ config }: ClientTest, { port }: Probe): boolean =>
 
 /** PEM of the CAs that the client trusts. Of the system's hundreds, only those that the chain names are parsed. */
 function getRoots({ files, config, systemCas = '' }: ClientTest, { port }: Probe): string {
+  // A program with `needsCa` never falls back on the system's CAs.
   if (files.ca !== undefined || config.program.limits.needsCa) return files.ca?.text ?? '';
   const issuers = parseCertificates(port.chainPem ?? '').map(({ rawIssuer }) => rawIssuer);
   return decodePemBlocks(systemCas)
@@ -45,6 +46,7 @@ const CHAIN_CAUSES: Partial<Record<VerifyCode, CauseId>> = {
   'issuer-key-usage': 'ca-not-a-ca',
   'path-length': 'ca-not-a-ca',
   'name-constraint': 'ca-not-a-ca',
+  // Despite its name, this cause covers either missing usage in a member's certificate; here that is serverAuth.
   'incompatible-usage': 'peer-without-client-auth',
 };
 
@@ -58,6 +60,7 @@ export const checkChain: ClientCheck = (test, probe) => {
   const chainFault = problems?.find(({ code }) => code in CHAIN_CAUSES);
   const id = chainFault && CHAIN_CAUSES[chainFault.code];
   const isUnknownAuthority = problems?.some(({ code }) => code === 'unknown-authority') ?? true;
+  // A leaf's usage is reported even without a chain to a trusted CA. The unknown authority then comes first.
   if (chainFault && id && !(isUnknownAuthority && chainFault.code === 'incompatible-usage'))
     return {
       id,
@@ -140,7 +143,10 @@ function findMissingIntermediate(test: ClientTest, probe: Probe): Failure | unde
       ...failure,
       fix: { words: t`Trust the whole chain.`, ...combineCas(test, ca, intermediateFile, 'etcd-ca-chain.pem') },
     };
-  const isProved = [certificate?.text, test.cluster?.caPem].some((more) => isTrusted(test, probe, ca?.text, more));
+  // The client's own certificate file or the cluster's CA file may contain the missing intermediate.
+  const isProved = [certificate?.text, test.cluster?.caPem].some((intermediates) =>
+    isTrusted(test, probe, ca?.text, intermediates),
+  );
   if (!isProved && (findCaFile(test, probe) !== undefined || !suggestsIntermediate(ca?.certificates ?? [], probe)))
     return undefined;
   const fix = fixServer(test, t`Append the "${issuer}" certificate to the member’s --cert-file.`);
@@ -233,6 +239,7 @@ export function provideName(test: ClientTest, { endpoint, alias, port, advertise
   const isSettable = dnsName !== undefined && config.edit({ serverName: dnsName }).length > 0;
   // Another host in the URL helps only if the client verifies the name that it dials.
   const isDialed = config.serverName === undefined && endpoint.url.includes(endpoint.name ?? '');
+  // `alias` is a name or address from the certificate that leads to the same server.
   if (alias !== undefined && isDialed) return { words, change: { endpoint: { of: endpoint, host: alias } } };
   // The server name setting applies to all endpoints, so every member's certificate has to have that name.
   const isInEveryCertificate = test.probes.every(

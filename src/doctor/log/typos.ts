@@ -21,6 +21,7 @@ export function restoreCase(text: string): string {
   // Four words in capitals are required, so that a lone variable name or "EOF" does not count as all-caps text.
   const isAllCaps = !/[a-z]/.test(text) && /(?:[A-Z]{2,}[^A-Z_]+){4}/.test(text);
   if (!isAllCaps && /[A-Z]/.test(text)) return text;
+  // The first replacement restores the level of a log line: "e0102 15:04" of klog, "e | " of etcd 3.4 and earlier.
   return (isAllCaps ? text.toLowerCase() : text)
     .replace(/^[iwef](?=\d{4} \d\d:)|\b[dinwec](?= \| )/, (level) => level.toUpperCase())
     .replace(/^error(?=:| code:)/, 'Error')
@@ -48,7 +49,8 @@ const MAX_LENGTH = 400;
 
 export function correctTypos(text: string): string {
   if (text.length > MAX_LENGTH) return text;
-  // The first four replacements repair the spacing around colons; the last two correct words.
+  // The first four replacements repair colons: "tls : bad", "10.0.0.1 :2379", "10.0.0.1: 2379", "x509 certificate".
+  // The last two correct words.
   return text
     .replace(/(\S) :(?: (?=\S)|(?=[^\s:\d]))/g, '$1: ')
     .replace(/(\d) :(?=\d{2,5}\b)/g, '$1:')

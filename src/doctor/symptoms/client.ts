@@ -53,6 +53,7 @@ export const CLIENT_SYMPTOMS: readonly Symptom[] = [
     patterns: [
       {
         match: anyCaseOf([
+          // The lookaheads exclude lines that go on with a reason, such as ": self signed certificate".
           /certificate verify failed(?! \((?:self|unable|cert|host|IP))(?!: (?:self|unable|cert|host|IP|excess|inval|unsuit|CA |EE |ca |ee |Miss|Basic))/,
           /CERTIFICATE_VERIFY_FAILED(?!.{0,60}certificate verify failed)(?!: )/,
           /verification of the server.{0,3}s certificate failed/,
@@ -140,6 +141,7 @@ export const CLIENT_SYMPTOMS: readonly Symptom[] = [
           /has no server available|no (?:live|healthy) upstream|Bad Gateway|Gateway Time-?out/,
           // The API server’s own checks (/healthz, /readyz)
           /\[-\]etcd(?:-readiness)? failed/,
+          // A line that is cut off within the reason, such as "connect: connection re".
           /dial tcp \S{1,120}: (?:connect|getsockopt): c[a-z ]{0,12}\W{0,3}$/,
         ]),
         certainty: 'proved',

@@ -45,7 +45,10 @@ const planRemoval = (host: JobHost, why: string): Action[] =>
 export const hasSecretFor = (notify: NotifyDestination, { files }: HostFacts): boolean =>
   files[SECRET_FILE] !== undefined && isSetUpFor(notify, files[NOTIFY.settings]?.content);
 
-/** Whether the secret is available. One host is enough, because the others copy it from there. */
+/**
+ * Whether the secret is available. One host is enough, because the others copy it from there. An empty secret on a host
+ * also counts if the service's token is optional.
+ */
 const isSecretAvailable = ({ input, hosts }: ClusterView, notify: NotifyDestination): boolean =>
   input.notifySecret !== undefined ||
   needsSecret(notify) === 'no' ||
@@ -56,7 +59,7 @@ const isSecretAvailable = ({ input, hosts }: ClusterView, notify: NotifyDestinat
 function planAlerts(cluster: ClusterView, view: HostView): Action[] {
   const { profile, alertFiles, notifySecret } = cluster.input;
   const { name, facts, layout } = view;
-  // An etcd that is embedded in another program, such as k3s, gets no alert job.
+  // A member of the local cluster of `try` gets no alert job.
   if (layout.kind === 'embedded') return [];
   if (profile.notify === undefined) return planRemoval(view, t`The profile does not enable them.`);
   const wanted = alertFiles?.[name];
@@ -85,6 +88,7 @@ function planAlerts(cluster: ClusterView, view: HostView): Action[] {
 }
 
 const checkEncryption: Check = ({ input: { profile, notifySecret }, hosts }) => {
+  // For ntfy and Matrix, the first part of the destination is the server's URL.
   const [server = ''] = findService(profile.notify?.to ?? '')?.parts ?? [];
   const secretHashes =
     notifySecret === undefined ? hosts.map(({ facts }) => facts.files[SECRET_FILE]?.sha256) : [notifySecret];

@@ -63,7 +63,7 @@ export function locateConsumer(
 /**
  * Copies the files after confirmation, then dials every member from each host with them.
  * @param request `bundle` is absent if the program needs no certificate; `kind` names the program in the log of copies
- * @returns also the members that failed the check from some host
+ * @returns the result, and as `failed` the members that did not answer the check from some host
  */
 export async function installFiles(
   io: CommandIo,
@@ -112,6 +112,7 @@ export async function installFiles(
           ]
         : formatMetricsCheck(transport.host, checked);
       for (const line of lines) io.err(cleanLine(line));
+      // These become the `problems` of the installation: the hosts that do not reach every member.
       return total === answered ? [] : [transport.host];
     },
   });
@@ -165,6 +166,7 @@ export async function planConsumerFiles(
       ...(isSecret ? { mode: modes.key, owner, group } : { mode, ...root }),
     })),
   ];
+  // Some programs have the certificate in the key's file, which must be inspected only as a secret.
   const paths = [files.ca, files.cert, ...[...folders, ...publicSettings].map(({ path }) => path)];
   const facts = await gatherFileFacts(io, transport, {
     files: paths.filter((path) => path !== files.key),

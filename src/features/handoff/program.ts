@@ -166,8 +166,10 @@ interface Installation {
 /** Installs the client's files on a host, and tests them from there. Returns undefined if the user declines. */
 async function installOnHost(io: CommandIo, installation: Installation, { access, job }: Context) {
   const { name, profile, client, host, login } = installation;
+  // `client` selects the files, so the kind 'etcdctl' and the other options are only placeholders.
   const bundle = await findBundle(io, profile, quote(name), 'etcdctl', { format: '', check: false, client });
-  const place = getOtherPlace(`${profile.name}-${client}`, { owner: host.ssh.user }, false);
+  const isKeyInCertificateFile = false;
+  const place = getOtherPlace(`${profile.name}-${client}`, { owner: host.ssh.user }, isKeyInCertificateFile);
   // The installation's output is collected: first for the confirmation, then to explain a failure.
   const lines: string[] = [];
   const {

@@ -22,7 +22,8 @@ const ALL_DELETED = '\\deleted';
 
 export async function printBackupStatus({ services, prompter }: MenuTools, name: string): Promise<void> {
   const { snapshots } = (await services.loadProfile(name)).profile;
-  prompter.printText(describeSchedule(snapshots)[1]);
+  const [, scheduleText] = describeSchedule(snapshots);
+  prompter.printText(scheduleText);
   for (const [severity, text] of await services.readLastBackup(name))
     prompter.printText(severity === 'warn' ? `▲ ${text}` : text);
 }
@@ -40,6 +41,7 @@ export async function listBackupEntries(tools: MenuTools, name: string): Promise
   return listBackupActions(snapshots).map(({ id, title, detail }) => ({ label: title, detail, run: runs[id] }));
 }
 
+/** What a service needs to log in to the hosts: the prompts, and the signal that cancels it. */
 const getAccess = async ({ io }: MenuTools) => ({ interaction: await createInteraction(io), signal: io.signal });
 
 async function chooseBackup(tools: MenuTools, name: string): Promise<string | undefined> {
@@ -80,7 +82,8 @@ async function restoreKeysWithPrompts(tools: MenuTools, name: string): Promise<v
     prompter.list(choices);
     if (hiddenCount > 0) prompter.print(t`${hiddenCount} more not shown.`);
     const question = t`Restore which one? Number or key prefix, < to go back`;
-    const typed = await prompter.choose(question, choices, BACK, true);
+    const isAlreadyListed = true;
+    const typed = await prompter.choose(question, choices, BACK, isAlreadyListed);
     if (typed === BACK) {
       openPrefixes.pop();
       if (openPrefixes.length === 0) return;
@@ -92,6 +95,7 @@ async function restoreKeysWithPrompts(tools: MenuTools, name: string): Promise<v
       openPrefixes.push(parseKey(typed));
       continue;
     }
+    // These are the command's options: one key, or the deleted keys below the shown prefix.
     const chosen = entry ? { key: [typed], prefix: [] } : { key: [], prefix: [formatKey(prefix)], deleted: true };
     await runRestoreKeys(io, name, file, chosen);
     return;

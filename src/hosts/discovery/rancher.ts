@@ -42,6 +42,7 @@ function describeServer(rancher: Rancher, name: string, config: SettingsFile): E
     user: 'root',
   };
   const label = `${title}: ${name}`;
+  // The kind 'k3s' stands for RKE2 too; `rancher.program` tells them apart.
   return { kind: 'k3s', rancher, label, name, launch, state: '', isIdle: false, isActive: false };
 }
 

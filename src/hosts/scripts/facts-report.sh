@@ -1,6 +1,7 @@
 ## The body of the facts script: prints the records that facts-parse.ts reads, section by section. It changes nothing.
 ## facts.sh has put each question (a field of FactQuestions) into the variable `asked_FIELD`, with one value on each
 ## line.
+## `say KEY FIELD...` prints one record, and `lines KEY TEXT` one for each line of a text (see shell-helpers.sh).
 ## `set --` builds lists of paths, so that one process can handle them all.
 exec </dev/null
 read_uids /proc/self
@@ -94,6 +95,7 @@ else grep -h ' 0A ' /proc/net/tcp /proc/net/tcp6 2>/dev/null | head -n 500 | pre
 IFS=$NL
 set --
 for path in $asked_mounts; do
+  ## Sets `found` to the nearest folder that exists, and `absent` to the rest of the path.
   find_folder "$path"
   say mount "$path" "$found" "$absent"
   set -- "$@" "$found"
@@ -107,6 +109,7 @@ done
 done </etc/fstab
 cd /
 if [ $# -gt 0 ]; then
+  ## The fields: block size, total blocks, blocks available to users, type of the file system, path.
   stat -f -c "fs$TAB%S$TAB%b$TAB%a$TAB%T$TAB%n" -- "$@" 2>/dev/null
 . ./sd-cards.sh
 . ./is-read-only.sh
@@ -129,6 +132,7 @@ fi
 . ./hosts-template.sh
 IFS=$NL links= count=0
 set --
+## `hidden` is true if a parent folder without access hides whether the path exists.
 for path in $asked_files $asked_secrets $asked_paths; do
   [ ! -h "$path" ] || links=$links$NL$path count=$((count + 1))
   if [ -e "$path" ] || [ -h "$path" ]; then set -- "$@" "$path"; elif hidden "$path"; then say denied "$path"; fi
@@ -138,6 +142,7 @@ for path in $asked_dataDirs; do
 done
 ## `large` lists the files whose contents are too big to send.
 stats= large=$NL
+## The fields: path, mode, owner, group, size in bytes, file type, time of the last status change.
 [ $# -eq 0 ] || stats=$(stat -L -c "$TAB%n$TAB%a$TAB%U$TAB%G$TAB%s$TAB%F$TAB%Z" -- "$@" 2>/dev/null)
 for line in $stats; do
   printf 'stat%s\n' "$line"
@@ -152,6 +157,7 @@ if [ -n "$links" ]; then
   for path in $links; do
     ## `count` is the number of links left. If there are as many targets, they line up.
     if [ $# -eq $count ]; then target=$1 count=$((count - 1)); shift
+    ## The dot protects line breaks at the end of the target. It is cut off with the line break that readlink adds.
     else target=$(readlink -- "$path"; echo .) target=${target%??}; fi
     case $target in *"$TAB"* | *"$NL"*) say link "$path"; printf '%s' "$target" | base64 ;; *) say link "$path" "$target" ;; esac
   done
@@ -247,6 +253,8 @@ answers=$(
 . ./package-of-etcd.sh
 
   IFS=$NL
+  ## `launch_programs` are the programs that services name (discovery-launch.sh), and `running_programs` those of
+  ## running etcd processes (discovery-processes.sh).
   for path in $launch_programs; do report_program "$path"; done
   IFS=$NL
   for path in $running_programs; do has_line "$launch_programs" "$path" || report_program "$path"; done

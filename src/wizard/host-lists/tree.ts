@@ -39,6 +39,7 @@ const ADDRESS_WORDS =
 export function readTree(value: unknown): HostList | undefined {
   const all = joinPublicAndPrivate(walk(value, []));
   const hosts = all.filter(({ isService }) => !isService);
+  // The URLs of other services count as hosts only if the rest are too few for a cluster.
   const found = hosts.length >= SMALLEST_CLUSTER ? hosts : all;
   if (found.length === 0) return undefined;
   // For each prefix of a path, how many hosts lie below it.
@@ -89,6 +90,7 @@ function walk(value: unknown, path: Path): Found[] {
   );
   if (inner.length === 0) return [];
   const record = flatten(object);
+  // `jobname` is the `job_name` of a Prometheus scrape job.
   const name = readName(record) ?? record.jobname;
   return findOneHost(object, record, inner, path) ?? addGroup(inner, name);
 }
@@ -122,6 +124,7 @@ function findOneHost(
   const isOneHost = new Set([...addresses].map(getNetwork)).size === addresses.size;
   const [first] = fields;
   if (first === undefined || !(isNamed || hasDirectField)) return undefined;
+  // A named object with its own address field may have two addresses in one network.
   const isClearlyOneHost = isNamed && hasDirectField && innerAddresses.length < 3;
   if (!isOneHost && !isClearlyOneHost) return undefined;
   const values: Record<string, string> = {};
@@ -147,20 +150,21 @@ function readLeaf(text: string, path: Path): Found[] {
   const key = keys.findLast((each) => each !== 'value') ?? '';
   const parts = text.split(',').map((part) => part.trim().split(/\s+/));
   const isHostsLine = parts.every((words) => words.length > 1);
+  // A "title" is a key; a "place title" is a known key for the address that etcd or SSH uses.
   // In `nameservers: { addresses: … }` the outer key has the meaning.
   const meaning = splitTitle(isPlaceTitle(key) && typeof path.at(-1) === 'number' ? keys.slice(-2).join(' ') : key);
   if (!isHostsLine && (NETWORK_SETTINGS.test(meaning) || /\b(?:pools?|allowed|version)\b/.test(meaning))) return [];
   const isPublic = PUBLIC.test(splitTitle(keys.slice(-2).join(' ')));
   const privateTitle = isPlaceTitle(key) ? normalizeTitle(key) : 'ip';
   const title = isPublic ? 'publicip' : privateTitle;
-  const label = keys.findLast(isInterface);
+  const interfaceName = keys.findLast(isInterface);
   return parts.flatMap(([word = '', ...names], index): Found[] => {
     const [, user, target = ''] = /^(?:([\w.-]+)@)?(.*)$/.exec(word) ?? [];
     const address = trimAddress(target).replace(/^([\d.]+):\d+$|^\[(.*)\](?::\d+)?$/, '$1$2');
     const isHost = isIP(address) !== 0 && validateAddress(address) === undefined;
     if (!isHost || !names.every((each) => isDnsName(each) || MEMBER_NAME.test(each))) return [];
     const record = {
-      [title]: label === undefined ? address : `${address} (${label})`,
+      [title]: interfaceName === undefined ? address : `${address} (${interfaceName})`,
       ...(user && { user }),
       ...(names[0] && { name: names[0], dns: names.join(' ') }),
     };
@@ -169,7 +173,7 @@ function readLeaf(text: string, path: Path): Found[] {
       isPlaceTitle(key) ||
       (isAddressTitle(key) && !/[.\]]\d*:\d+$/.test(word)) ||
       findField(key) === 'name' ||
-      label !== undefined;
+      interfaceName !== undefined;
     const isService = /^https?:/.test(word) && !/etcd|:23(?:79|80)\b/i.test(`${keys} ${word}`);
     return [{ record, address, isField, isService, path: parts.length > 1 ? [...path, index] : path }];
   });
@@ -183,7 +187,7 @@ function joinPublicAndPrivate(found: readonly Found[]): Found[] {
     const other = hosts.get(key);
     const isPublic = 'publicip' in each.record;
     if (other === undefined) hosts.set(key, each);
-    // Two public or two private addresses are different hosts.
+    // Two public or two private addresses are different hosts, so the second is stored under a key of its own.
     else if ('publicip' in other.record === isPublic) hosts.set(each.path.join('\0'), each);
     else hosts.set(key, { ...(isPublic ? other : each), record: { ...other.record, ...each.record } });
   }

@@ -1,6 +1,6 @@
 /**
  * Last-resort cause: a wrapper script, installer or service manager says in plain words why it did not start etcd. Each
- * pattern has its own title and remedy.
+ * pattern has its own title and remedy. Named groups fill its placeholders; both `name` and `name2` fill {name}.
  */
 
 import { t } from '../../../base/language.ts';
@@ -16,7 +16,10 @@ const SHELL_PROMPT = /^(?:\S+@\S+[^$#]*[$#]|[$#%>]) /;
 /** The file in which the script keeps the output of etcd. */
 const LOG_FILE = /(?<![\w.])(?<file>\/[\w./-]{1,200}\.(?:log|err|out))\b/;
 
-/** Whether a line is the output of a program other than etcd, whose own messages are left to specific causes. */
+/**
+ * Whether a line is the output of a program other than etcd. Lines in etcd's log format (`isOwn`) are left to specific
+ * causes.
+ */
 const isMessage = ({ raw, isProse, isSetting, isOwn }: LogLine): boolean =>
   isOwn !== true && isSetting !== true && (isProse !== true || MESSAGE_PREFIX.test(raw)) && !SHELL_PROMPT.test(raw);
 
@@ -268,7 +271,8 @@ const detectPlainReason: Check = inPastedText(({ lines, manager }) => {
     const found = line === undefined ? null : match.exec(line.raw);
     if (line === undefined || found === null) continue;
     const logFile = lines.flatMap(({ raw }) => LOG_FILE.exec(raw)?.groups?.file ?? [])[0];
-    // Commands that are functions go through the service manager. Without one, the script's log file is shown too.
+    // A command that is a function is built for the service manager. If there is no manager that keeps a log, the
+    // script's own log file is shown too.
     const usesManagerCommand = commands.some((command) => typeof command === 'function');
     const hasNoManagerLog = manager === undefined || manager.kind === 'command';
     return {

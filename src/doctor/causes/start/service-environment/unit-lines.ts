@@ -92,10 +92,13 @@ export const START_AGAIN: NonNullable<Remedy['commands']> = [({ reload }) => rel
 const findValue = (lines: readonly LogLine[], key: string): string | undefined =>
   lines.flatMap(({ raw }) => (raw.startsWith(`${key}=`) ? raw.slice(key.length + 1).trim() : []))[0];
 
+/** `/bin/sh -c …`. A command in a unit may start with systemd's prefixes, such as "-" or "+". */
 const SHELL_COMMAND = /^[-@:+!]*\S*\/(?:ba|da|k|z)?sh\b.* -\w*c\b/;
 /** A shell replaces itself with a single command, but stays for "a && b", pipes and redirections. */
 const KEEPS_SHELL = /[|;>]|&&/;
+/** `/usr/bin/docker run …` */
 const CONTAINER_COMMAND = /^[-@:+!]*\S*\b(?:docker|podman|nerdctl)\b.* (?:run|start)\b/;
+/** `nohup etcd …`, or a single "&" at the end. */
 const BACKGROUND = /(?:^|\s)nohup\s|(?<!&)&["'\s]*$/;
 
 const START_TIMED_OUT =
@@ -158,10 +161,12 @@ const PRE_COMMAND_FAILED = anyCaseOf([
   /^Process: \d+ ExecStartPre=.*status=(?!0)\d+/,
   /\(code=exited, status=(?!0)\d+.*ExecStartPre/,
 ]);
+/** `mkdir /var/lib/etcd` without -p. */
 const MAKES_FOLDER = /\bmkdir (?!.*-\w*p)(?:-\S+ )*(?<folder>\/\S+)/;
 
 function findFailedCommand({ lines }: Evidence): Observation | [] {
   const failed = lines.filter((line) => PRE_COMMAND_FAILED.test(line.raw) && !isOfOtherService(line, lines));
+  // systemd ignores the failure of a command with the prefix "-".
   const preCommands = lines.filter(({ raw }) => /^ExecStartPre=(?![@:+!|]*-)\S/.test(raw));
   if (failed.length === 0 || findValue(lines, 'Type') === 'forking') return [];
   const folder = preCommands.flatMap(({ raw }) => MAKES_FOLDER.exec(raw)?.groups?.folder ?? [])[0];

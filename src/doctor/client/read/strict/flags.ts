@@ -36,7 +36,10 @@ import {
 import { API_SERVER_FLAGS, CURL_FLAGS, ETCDCTL_COMMANDS, ETCDCTL_FLAGS, WGET_FLAGS } from './flag-names.ts';
 import { lostBackslash } from './script.ts';
 
-/** The long flags that are written in the command, up to a "--". */
+/**
+ * The long flags that are written in the command, up to a "--". A field whose `key` differs from its `name` was derived
+ * by the reader, such as `--pass` from curl's `--cert FILE:PASSWORD`.
+ */
 const listFlags = ({ fields, words = [] }: Section): Field[] => {
   const end = words.find(({ text }) => text === '--')?.start ?? Number.POSITIVE_INFINITY;
   return fields.filter(({ key, name, start }) => key === name && key.startsWith('--') && start < end);
@@ -51,6 +54,7 @@ function checkFlag(source: Source, flag: Field, known: string[]): Note[] {
   return [checkSpelling(source, flag, known) ?? (guessRole(flag.key) ? notAllowed(flag) : notKnown(flag))];
 }
 
+/** The flags that take no value, so that the next word may be the subcommand. */
 const ETCDCTL_SWITCH = /^--(?:insecure|debug$|hex$|cluster$|prefix$|\S*-only$)/;
 
 /** etcdctl accepts the start of a subcommand's name, if only one has it. */
@@ -93,7 +97,8 @@ function listPositionalWords(words: Value[]): Value[] {
 /** If the next line starts with a subcommand, only the backslash is missing. */
 function reportMissingSubcommand(source: Source, lastWord: Value): Note {
   const next = /^[ \t]*\n[ \t]*([\w-]+)/.exec(source.text.slice(lastWord.end, lastWord.end + 200))?.[1] ?? '';
-  if (ETCDCTL_COMMANDS.has(next)) return lostBackslash(lastWord, true);
+  const canAppendBackslash = true;
+  if (ETCDCTL_COMMANDS.has(next)) return lostBackslash(lastWord, canAppendBackslash);
   return refused(lastWord.start, t`etcdctl has no subcommand, such as "member list".`);
 }
 
@@ -118,7 +123,7 @@ function checkSubcommand(source: Source, section: Section): Note[] {
   const { words = [] } = section;
   const [first, second] = listPositionalWords(words);
   const last = words.at(-1);
-  // An alias or a variable gets its subcommand where it is used.
+  // An alias or a variable gets its subcommand where it is used. Its line starts like `alias e='` or `E=(`.
   const isStored = /=["'(][^"')]*$/.test(getLead(source, section.start).slice(-200));
   if (last === undefined || isStored) return [];
   if (first === undefined) return [reportMissingSubcommand(source, last)];
@@ -135,6 +140,7 @@ function checkSubcommand(source: Source, section: Section): Note[] {
 /** etcdctl does not start if a flag and its variable are both set. */
 function checkConflict(source: Source, section: Section, flag: Field): Note[] {
   const variable = findField(section, [toVariable(`etcdctl${flag.key.slice(1)}`)]);
+  // A `lost` variable does not reach etcdctl, for example because it is not exported.
   if (variable === undefined || variable.note?.kind === 'lost') return [];
   const fact = t`etcdctl does not start if both ${variable.key} and ${flag.key} are set.`;
   // The variable comes from the user's shell, and the script may run without it.
@@ -150,10 +156,12 @@ export function checkEtcdctl(source: Source, section: Section): Note[] {
   // The v2 API has other flags, which are not checked.
   if (section.rules?.api === 'http') return [];
   const api = findField(section, ['ETCDCTL_API']);
+  // A variable with a `note` already has another problem, such as a missing `export`.
+  const isApiInvalid = api && !api.note && !/^3$|\$/.test(api.values[0]?.text ?? '');
   // Long flags that are written with one dash, such as -cacert.
   const oneDash = section.fields.filter(({ key }) => ETCDCTL_FLAGS.includes(`-${key}`));
   return [
-    ...(api && !api.note && !/^3$|\$/.test(api.values[0]?.text ?? '') ? [invalid(api)] : []),
+    ...(isApiInvalid ? [invalid(api)] : []),
     ...[...listFlags(section), ...oneDash].flatMap((flag) => [
       ...checkFlag(source, flag, ETCDCTL_FLAGS),
       ...checkConflict(source, section, flag),
@@ -188,6 +196,7 @@ function checkRequest(source: Source, section: Section): Note[] {
   const path = /^(?:\w+:\/\/)?[^/]*(\/[^?#]*)/.exec(url.values[0]?.text ?? '')?.[1] ?? '';
   const meant = findMeant(path, PATHS);
   if (meant !== undefined) return [rename(source, { ...url, name: path }, meant)];
+  // Only etcd's JSON gateway, below /v3, needs a POST with a body.
   if (section.rules?.api !== 'gateway') return [];
   const method = findField(section, ['-X', '--request', '--method']);
   const [verb] = method?.values ?? [];
