@@ -218,6 +218,7 @@ function renderChanges(plan: Plan, cells: number): PlanEntry[] {
     const names = hosts.map(formatPlace).join(' ');
     // A plan may leave members out, so names are better wherever they fit.
     const isForAll = width(names) > MAX_HOST_CELLS && hosts.length > 1 && hosts.length === countMembers(plan);
+    // While a member is added, the step that brings certificates gets the same title as in a new cluster.
     const isSetup = plan.actions.some(({ kind }) => kind === 'member-add') && actions.every(issuesCertificates);
     return {
       label: isForAll ? t`all hosts` : names,
@@ -251,7 +252,8 @@ function renderGroup({ label, title: groupTitle, actions }: Group, hostCells: nu
   // The number of files follows the title, on a line of its own if necessary.
   const end = line(titles.at(-1), '   ', count);
   if (count !== undefined) titles.splice(-1, 1, ...(width(end) <= room ? [end] : [line(titles.at(-1)), line(count)]));
-  // Steps for etcd's users also show their reason, because only that says which client may do what.
+  // Steps for etcd's users also show their reason, because only that says which client may do what. A step that
+  // `pauses` only turns authentication off for a while.
   const rights = actions.flatMap((action) => (action.kind === 'users' && !action.pauses ? action.why : []));
   titles.push(
     ...[...rights, ...listDetails(actions)].flatMap((each) => paragraph(each, room - 2, { indent: 2, role: 'dim' })),

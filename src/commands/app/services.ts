@@ -59,6 +59,7 @@ export function createAppServices(io: CommandIo): DisposableServices {
     loadProfile: async (name) => (await openStore()).load(name),
     async saveProfile(profile, options) {
       const path = await (await openStore()).save(profile, options);
+      // A Vault address that the user has typed counts as confirmed, so no run asks about it again.
       const { confirmTyped } = await import('./typed-address.ts');
       await confirmTyped(io, profile);
       return path;

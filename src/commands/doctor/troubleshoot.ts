@@ -44,7 +44,8 @@ export async function offerCheck(
   given: DoctorOptions,
 ): Promise<number | undefined> {
   io.out('');
-  if (!(await offer(io, t`Check it now?`, true))) return undefined;
+  const defaultAnswer = true;
+  if (!(await offer(io, t`Check it now?`, defaultAnswer))) return undefined;
   const options = { ...given, explain: undefined, explainFile: undefined, fix: true, pasted: text };
   return new Troubleshooter(io, options).startFromText(cluster, text);
 }
@@ -64,8 +65,9 @@ class Troubleshooter {
   constructor(io: CommandIo, options: DoctorOptions) {
     this.#io = io;
     this.#options = options;
+    const getNoSandbox = () => undefined;
     this.#services = {
-      ...createDoctorServices(io, new RememberedSecrets(), () => undefined),
+      ...createDoctorServices(io, new RememberedSecrets(), getNoSandbox),
       // This replaces the app's search, which would ignore the command line's flags for SSH access.
       findClients: async (where) => findClients(io, where, await createInspectOptions(io, options)),
     };
@@ -93,6 +95,7 @@ class Troubleshooter {
     const io = this.#io;
     // The exit code of a client's test would hide a failed repair.
     if (!canAskFollowUp(io) || end.code === EXIT.failed) return end.code;
+    // The guide takes a finished check as a step of kind 'exit'. Its report needs no title or text here.
     const report = { ...toReport('', []), inspection: end.after, members: evaluateMembers(end.after) };
     const checked: Checked = { kind: 'exit', target, report };
     const context = { ...this.#context, ssh };
@@ -163,7 +166,10 @@ class Troubleshooter {
    * Tests the client that the user has named, and repairs it.
    * @returns the exit code, a further question, or undefined to ask for other settings
    */
-  async #test({ test: request, ask }: Exclude<GuideTask, { check: unknown }>): Promise<number | GuideStep | undefined> {
+  async #test({
+    test: request,
+    ask: askAboutMismatch,
+  }: Exclude<GuideTask, { check: unknown }>): Promise<number | GuideStep | undefined> {
     const io = this.#io;
     const options = { ...this.#options, ssh: [] };
     const test = async () => {
@@ -172,7 +178,8 @@ class Troubleshooter {
     };
     const tested = await test().catch(reportMistake(io));
     if (tested === undefined) return undefined;
-    return ask(tested.end.mismatch) ?? followClient(io, tested.target, options, tested.end);
+    // A mismatch is a test that failed differently from the pasted error. The user is then asked how the client runs.
+    return askAboutMismatch(tested.end.mismatch) ?? followClient(io, tested.target, options, tested.end);
   }
 }
 

@@ -78,6 +78,7 @@ export function fillCommands<D extends Findings>(diagnosis: D, originalEvidence:
           runOnMemberHost(fillCommand(each, { evidenceText: text, evidence, member, files }), finding, member),
         ),
       ).filter((command) => command !== '' && listFileHosts(command, evidence)?.length !== 0);
+    // `withProfile` has the steps that replace those of `fix` if the cluster has a profile.
     const { fix, withProfile } = finding;
     return {
       ...finding,
@@ -232,7 +233,7 @@ function fillMemberValues(command: string, member: MemberEvidence, evidence: Evi
   return text;
 }
 
-/** Paths and accounts of a host, which a container may have elsewhere. */
+/** The paths and account of a usual installation. They may be wrong unless systemd or OpenRC starts etcd. */
 const HOST_PATHS = /\/var\/lib\/etcd\b|\/etc\/etcd\b|\bchown etcd:/;
 
 /** The talosctl equivalents of etcdctl commands. */
@@ -275,6 +276,7 @@ function toWindows(command: string): string {
 /** Adapts a command to the service manager. Returns '' if it does not apply. */
 function adaptToManager(command: string, manager: Manager | undefined, evidenceText: string): string {
   const { kind, name = '' } = manager ?? {};
+  // The catalog's commands are written for systemd and OpenRC.
   if (isInitName(kind)) return command;
   if (kind === 'pod') return /^(?:kubectl|helm|etcdctl) /.test(command) ? command : '';
   if (kind === 'talos') return toTalos(command);
@@ -283,7 +285,9 @@ function adaptToManager(command: string, manager: Manager | undefined, evidenceT
     return kind === 'static-pod' && command === 'etcd --version'
       ? 'sudo grep image: /etc/kubernetes/manifests/etcd.yaml'
       : '';
+  // The kind 'command' means that etcd was started by hand.
   if (kind === 'command') return /\bsystemctl |\bjournalctl /.test(command) ? '' : command;
+  // For an inspected K3s or RKE2, `rancher` has the real data directory. Otherwise the default one is assumed.
   if (manager?.rancher !== undefined) {
     const folder = quote(cleanLine(`${manager.rancher.dataDir}/server/db/etcd`));
     const adapted = command.replace(/\/var\/lib\/etcd(?![\w/-])/g, () => folder);

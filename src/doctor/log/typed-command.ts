@@ -7,6 +7,7 @@ import { anyCaseOf } from '../any-of.ts';
 import type { LogLine } from '../evidence.ts';
 import { memoizeByLog } from './whole-text.ts';
 
+/** The word etcdctl, except in "etcdctl failed" and before a parenthesis. */
 const COMMAND = /\betcdctl\b(?! *\(| failed)/;
 const CA = /--ca-?(?:cert|file)\b|ETCDCTL_CA/;
 /** A client certificate as a flag, as a variable, or in the settings of a program (Patroni, APISIX, Vault). */
@@ -31,6 +32,7 @@ const PLAIN_ENDPOINT = /--(?:endpoints?|peers)[= ]["']?(?!https:|unix)[\w.[]/;
 /** An endpoint or a listen URL that is not on the local host. */
 const REMOTE_ADDRESS =
   /(?:endpoints?|listen[-_]client[-_]urls)[= ]["']?(?:https?:\/\/)?(?!127\.|localhost|\[::1|0\.0\.0\.0)[\w.-]+:\d/i;
+/** The output of `etcdctl cluster-health` for a member that answers at an address other than loopback. */
 const ANSWERS_ELSEWHERE = /healthy result from https?:\/\/(?!127\.|localhost|\[::1)/;
 const LISTENS_HERE = /listen[-_]client[-_]urls[= ]\S*(?:127\.|localhost|0\.0\.0\.0)/i;
 
@@ -47,6 +49,7 @@ const CURL = /(?:^|[$#] |sudo )curl (?=.{0,400}https:)/;
 /** A CA file as an option, or as curl -v and wget report it. The system's own bundle does not count. */
 const GIVES_CA =
   /--ca-?(?:cert|file|path)|ETCDCTL_CA|CURL_CA_BUNDLE|(?:CAfile:|Loaded CA certificate) (?!'?(?:none|\S{0,80}\/(?:ca-certificates|ca-bundle)\.crt))/;
+/** wget's progress line: "Connecting to 10.0.0.1:2379... connected". */
 const WGET = /^Connecting to \S{1,300}.{0,600}\.\.\. connected/;
 
 /** Whether etcdctl, curl or wget had a CA file; undefined if the text does not show how it was run. */
@@ -78,6 +81,7 @@ export const hasCertificate = memoizeByLog(
  * in an error then cannot be the user's, so etcd must have advertised it.
  */
 export const namesOnlyRemoteEndpoints = memoizeByLog((lines) => {
+  // patronictl names its endpoint with `-d etcd://…`.
   const typed = lines.filter(({ raw }) => /\b(?:etcd|patroni)ctl /.test(raw));
   return (
     typed.length > 0 &&

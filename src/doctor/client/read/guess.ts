@@ -1,6 +1,6 @@
 /**
- * Reads the etcd settings of a program that has no row in the table, or of source code. It takes the values that look
- * like addresses and paths (literals.ts), picks the endpoints, and guesses the role of each file from its name.
+ * Reads the etcd settings of source code, or of a program that the table in clients.ts lacks. It takes the values that
+ * look like addresses and paths (literals.ts), picks the endpoints, and guesses the role of each file from its name.
  */
 
 import { posix } from 'node:path';
@@ -44,6 +44,7 @@ function findEndpoints(literals: Literal[], isCode: boolean): Literal[] {
   const choices = [
     addresses.filter((each) => etcdSettingNames.has(describe(each))),
     hosts.filter((each) => isAboutEtcd(each) || scopesWithEtcdPort.has(each.scope)),
+    // Settings that are named like etcd's address, but whose value is a variable that is not known.
     usable.filter(isUnknownEndpoint),
     isCode ? addresses : [],
     isCode ? hosts : [],
@@ -71,6 +72,7 @@ function listRelated(literals: Literal[], endpoint: Literal, isCode: boolean): L
   if (isCode) return [...namedAfterEtcd, ...usable.filter((each) => !isAboutEtcd(each))];
   if (isAboutEtcd(endpoint))
     return [...namedAfterEtcd, ...usable.filter((each) => each.scope === endpoint.scope && each.text.includes('etcd'))];
+  // The endpoint's block, without its own name if that is a block too. The settings of a server in it are left out.
   const scope = endpoint.scope.replace(new RegExp(` ?${splitName(endpoint.name)}$`), '');
   return usable.filter(
     (each) =>
@@ -81,6 +83,7 @@ function listRelated(literals: Literal[], endpoint: Literal, isCode: boolean): L
 
 /** Gives each role its file. The setting's name decides first, then the file's content, then the file's name. */
 function assignFiles(source: Source, related: Literal[]): Map<ClientFileRole, Literal> {
+  // `isOpaque`: the value is no usable path, but inline PEM or a part of a path that code puts together.
   const files = related.filter(
     ({ text, name, isOpaque }) =>
       !ADDRESS.test(text) &&
@@ -195,6 +198,7 @@ function warnOfUnusedFiles({ name, values }: Literal): Section['notes'] {
 /** `hosts` if the scheme and the port come from other settings. */
 function chooseEndpointKey(endpoint: Literal, related: Literal[], library?: Library): 'urls' | 'hosts' {
   if (ADDRESS.test(endpoint.text)) return 'urls';
+  // `call` is set for a library that takes its settings as keyword arguments, such as `host` and `port`.
   if (library?.call) return 'hosts';
   return related.some(({ name }) => /scheme|protocol/i.test(name)) ? 'hosts' : 'urls';
 }
@@ -220,6 +224,7 @@ function listAssumptions(source: Source, files: Map<ClientFileRole, Literal>, li
     .map(([role, file]) => describeGuess(source, role, file));
 }
 
+/** A Kubernetes manifest. Its paths are those inside a container, whose mounts are not known here. */
 const WORKLOAD = /^kind: *(?:Pod|ConfigMap|Deployment|\w+Set|\w*Job)\b/m;
 
 /** @returns the client's settings around the first endpoint; empty if there is no endpoint */
@@ -237,6 +242,7 @@ function guessSection(source: Source, all: Literal[], library?: Library): Sectio
 
   const fields: Field[] = endpoints.map((each) => ({ ...each, key: endpointKey }));
   if (tls.state === 'scheme') fields.push(toSchemeField(tls.setting));
+  // The suffix "Data" marks a file that is set, but not by a path that could be checked.
   for (const [role, file] of files) fields.push({ ...file, key: file.isOpaque ? `${role}Data` : role });
   fields.push(...listOptionFields(related), ...inCode.fields);
 

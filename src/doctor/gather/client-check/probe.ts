@@ -81,6 +81,7 @@ export async function reprobeEndpoint(
   signal.throwIfAborted();
   const host = enterNetwork(clientHost, test.config);
   const known = earlier.find(({ endpoint: { url, name } }) => url === endpoint.url && name === endpoint.name);
+  // An earlier probe has shown that no member listens at this endpoint, which no fix of the files can change.
   if (known?.localMember !== undefined || known?.otherServer) return { ...known, endpoint };
   const probe = { endpoint, port: known?.port ?? (await inspectEndpoint(host, endpoint, signal)) };
   // The program would not present a certificate to a server that it cannot verify. A check that passes returns
@@ -100,6 +101,7 @@ export async function sendRequests(host: ClientHost, client: Client, { endpoint,
   // `plain` is the protocol that the port turned out to speak.
   if (port.plain !== (address.secure ? 'tls' : 'http')) return { endpoint, port };
   if (address.secure && !canUseKeyPair(client)) return { endpoint, port };
+  // A program that `completesChain` takes the intermediates of its own certificate from its CA file.
   const files = {
     certificate,
     key,
@@ -124,11 +126,12 @@ export async function sendRequests(host: ClientHost, client: Client, { endpoint,
     sendClientRequest(open, client, { endpoint, port }, host.name === undefined),
     requestHttp('/members'),
   ]);
-  // The response is a JSON array, and `parseFields` reads only objects.
   const serverTime = Date.parse(membersResponse?.headers.date ?? '');
   // Only a peer port answers /members, so a list here shows that the client dials the wrong port.
+  // The response is a JSON array, which is wrapped because `parseFields` reads only objects.
   const peers =
     membersResponse?.status === 200 ? parseMembers(parseFields(`{"list":${membersResponse.body}}`).list) : undefined;
+  // A client that `followsMembers` switches to the URLs that the members advertise, so those are fetched too.
   const { followsMembers, api, path } = client.config;
   const requestMemberList = () => {
     if (api === 'gateway') return requestHttp('/v3/cluster/member/list', '{}');
@@ -199,6 +202,7 @@ async function sendClientRequest(
     if (api === 'grpc') return await callRange(channel, endpoint.url, timeoutMs);
     const address = parseAddress(endpoint.url);
     // The gateway dials its own member with the server certificate, which fails if that lacks clientAuth.
+    // Only a local request gets the short timeout, because one over SSH needs longer just to start.
     const isGatewayBroken = isLocal && port.asksCertificate && port.chain[0] && !hasUsage(port.chain[0], 'clientAuth');
     const { status, body } = await (api === 'gateway'
       ? requestOnce(

@@ -16,6 +16,7 @@ const listensWithTls = (member: MemberEvidence, port: Port): boolean =>
 
 /**
  * The result has only what works today: valid CAs from a file that etcd can load, and a valid certificate with its key.
+ * `ports` are those with TLS. A port's `trusts` is absent without a CA file, and empty if that has no usable CA.
  */
 export function describePresent(member: MemberEvidence, { now }: Cluster): MemberChange {
   const { name, files } = member;
@@ -71,12 +72,15 @@ export function findRejoinDeadline(changes: readonly MemberChange[], cluster: Cl
       return isServerAccepted && isAccepted(from.presents.peer, to.trusts.peer, { purpose: 'client', now });
     });
   const hasPeerFault = ({ isCutOff, registration, installations }: MemberChange): boolean =>
+    // The member cannot reach its peers until it is started or restarted.
     isCutOff ||
     // The member's address has changed.
     registration?.isToHttps === false ||
+    // The repair replaces a peer file right away. A deferred one only follows once all members trust a new CA.
     installations.some(({ ports, isDeferred }) => ports?.includes('peer') && !isDeferred);
   if (changes.some(hasPeerFault) || !members.every(canStart)) return undefined;
   if (!members.every((from) => members.every((to) => from === to || canReach(from, to)))) return undefined;
   const certificates = members.flatMap(({ presents, trusts }) => [...(presents.peer ?? []), ...(trusts.peer ?? [])]);
+  // Without peer TLS, nothing expires.
   return Math.min(Number.MAX_SAFE_INTEGER, ...certificates.map(({ info }) => info.notAfter));
 }

@@ -43,7 +43,8 @@ export class UndoSteps {
    */
   restore(member: MemberEvidence, stage: Stage, isInUse: boolean): Step {
     const commands = stage.scripts.map((path) => runUndoScript(member, path, isInUse ? 'keep' : ''));
-    // systemd rereads the restored unit only if the next start would be safe with it.
+    // systemd has to reread the restored unit if the member was restarted with the stage's changes (`isLoaded`). It
+    // does so only if the next start would be safe with that unit.
     const isSafeToLoad = listStartProblems(this.#cluster.evidence, member).length === 0;
     if (stage.isLoaded && member.manager?.kind === 'systemd' && isSafeToLoad)
       commands.push(asRoot(member, 'systemctl daemon-reload'));
@@ -80,6 +81,7 @@ export class UndoSteps {
     const others = cluster.evidence.members.filter((each) => each !== member);
     const { registration } = stage ?? {};
     const revert = registration && { ...registration, peerUrls: registration.previousUrls };
+    // With 'keep', an undo script leaves the files that the repair created. `moves` sets them aside later.
     const edits = stage?.scripts.map((path) => runUndoScript(member, path, 'keep')) ?? [];
     const moves = unused.flatMap(({ scripts: [script = ''], created }) =>
       created.map((path) => {
@@ -87,10 +89,12 @@ export class UndoSteps {
         return `{ ${asRoot(member, `mv ${toWord(path)} ${toWord(aside)}`)} 2>/dev/null || true; }`;
       }),
     );
+    // The other members are checked first, so systemctl may wait until etcd is ready.
+    const hasQuorum = true;
     const tasks = [
       ...others.map((each) => this.#wait(each, CHECK_WAIT)),
       ...(revert ? [updatePeerUrls(describePresent(others[0] ?? member, cluster), revert, cluster)] : []),
-      { host, commands: listRestartCommands(member, edits, true) },
+      { host, commands: listRestartCommands(member, edits, hasQuorum) },
       this.#wait(member, START_WAIT),
       ...(moves.length > 0 ? [{ host, commands: moves }] : []),
     ];
@@ -103,6 +107,8 @@ export class UndoSteps {
    * both are tried.
    */
   #wait(member: MemberEvidence, seconds: number): Task {
+    // Both were recorded before the repair: `check` is a command for the member's host, and `healthyUrl` is a URL at
+    // which this computer's client files worked.
     const { check, healthyUrl } = this.#record.members.find((each) => isRecordOf(member, each)) ?? {};
     if (check !== undefined) {
       const currentCheck = formatHostCheck(describePresent(member, this.#cluster), this.#cluster) ?? check;

@@ -107,6 +107,7 @@ export async function buildRequest(
     allowed: {},
     journal: { kind: 'revocation', decided: { client } },
     headline: () => t`The revocation for ${client} is in effect.`,
+    // Runs before the hosts are connected. The run shares the array, so it also gets what `settle` adds.
     async open(runState) {
       runState.revocation = { certificates };
       return operation;
@@ -192,6 +193,7 @@ async function listRecorded(
   signal: AbortSignal,
 ): Promise<CertificateId[]> {
   const record = await readRecord(members, signal);
+  // `isAgreed`: most of the inspected members have this same record.
   if (!record?.isAgreed) return [];
   const cas = Object.values(ca).flatMap(({ certificatePem, chainPem = '' }) =>
     inspectCertificates(certificatePem + chainPem),
@@ -208,6 +210,7 @@ async function findCertificates(
   { clients, issued }: ControllerState,
   log: readonly IssuedClient[],
 ): Promise<CertificateId[]> {
+  // A copy's `to` is the folder of an export on this computer, or else a description such as "patroni on 10.0.0.1".
   const exportedPaths = log.flatMap((each) =>
     each.copies.flatMap(({ to }) => (isAbsolute(to) ? join(to, `${client}.pem`) : [])),
   );
@@ -225,6 +228,7 @@ async function findCertificates(
     }
   });
   return [
+    // An anonymous client's certificate has its name as the organization.
     ...certificates.filter(({ commonName, organization }) => (commonName ?? organization) === client),
     ...log.flatMap(({ serial, fingerprint }) => (serial === undefined ? [] : { serial, fingerprint })),
   ];
@@ -311,6 +315,7 @@ function withoutClient(
     return kept ? { ...file, certificates: { ...file.certificates, clients: kept } } : file;
   };
   // If the user has already deleted its line, that edit belongs to the revocation.
+  // `when: 'planned'` saves the edit once the plan is accepted.
   if (others.length === clients.length) return { profile: loaded, edit: { apply, when: 'planned' } };
   if (!remove) return { profile: loaded };
   if (others.length === 0)

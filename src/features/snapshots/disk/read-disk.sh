@@ -6,8 +6,14 @@
 ## Standard input has the certificate and key for read-login.sh. With $5, a tar archive of `member/` follows. Without $5, the
 ## line `send` follows if the snapshot is wanted.
 ## Standard output is the snapshot alone. Standard error has `@status JSON`, `@hash 0 JSON`, and on a failure `@! REASON`.
+## The 0 is the revision that the hash was asked for, and means the latest.
 ## With `@without-log REASON`, the log was unusable, and the output is the database without a checksum.
 ## Exits: 72 there is no data, 73 there is no room for a copy.
+##
+## From lone-member.sh: `copy_data`, `start_member`, `stop_member`, `within` (runs a program in the subfolder `box`,
+## which has the copy) and `ask` (runs etcdctl against the temporary etcd). From enter.sh: `enter` and `fresh`, which
+## change to a folder and to a new one safely. From find-tools.sh: `free` (kB available in a folder) and `find_tools`,
+## which sets `restore` to etcdutl or etcdctl, or else `missing` to advice for the user.
 . ../file/read-login.sh
 set -u
 umask 077
@@ -44,6 +50,7 @@ for folder in "$@"; do
   there=$(free "$folder")
   if [ -d "$folder" ] && [ -w "$folder" ] && [ "${there:-0}" -gt "$needed" ]; then root=$folder; break; fi
 done
+## After the shift above, $1 is the first of the folders.
 [ -n "$root" ] || fail "a copy of its data needs $((needed / 1024)) MiB free in $1" 73
 enter "$root"
 # Leftovers of a power cut.

@@ -36,6 +36,7 @@ export async function readKeysPlan(
     const { what, why } = describeSkipped(skipped);
     throw new WizardError('bad-input', what, { why });
   }
+  // `ask` runs this with one member's client, and with another member's if that fails.
   return ask(async (client) => {
     const chosen = await inspectKeys(source, client, names, choice, run);
     const written = chosen.filter(({ state }) => state === 'deleted' || state === 'changed');
@@ -59,7 +60,9 @@ export async function restoreKeys(request: KeysRequest, run: RunContext): Promis
   const { plan, written } = await readKeysPlan(request, run);
   if (written.length === 0) return { outcome: 'nothing-to-do', summary: describeNothing(request, plan) };
   emit({ type: 'plan', plan });
-  if (!(await interaction.acceptPlan(plan, false))) return { outcome: 'declined', summary: [t`Nothing was changed.`] };
+  const isPlanChanged = false;
+  if (!(await interaction.acceptPlan(plan, isPlanChanged)))
+    return { outcome: 'declined', summary: [t`Nothing was changed.`] };
   const writer = new KeysWriter(request, run, written);
   try {
     await writer.carryOut(plan);
