@@ -25,7 +25,9 @@ export interface ProposalScreenProps {
   warning?: string | undefined;
   /** Shown below the proposals. */
   hint?: string | undefined;
+  /** The result of the previous action. */
   message?: string | undefined;
+  /** Explains the screen in the help. */
   about: string;
   /** Rejects if the value cannot be used. */
   check(value: string): Promise<void>;
@@ -64,7 +66,7 @@ export function ProposalScreen(props: ProposalScreenProps): ReactNode {
     const from = chosen === -1 && by === -1 ? 0 : chosen;
     change(proposals[(from + by + proposals.length) % proposals.length]?.value ?? value);
   };
-  const { field, warning } = useTextInput({ value, placeholder, isPath: props.isPath, onChange: change });
+  const { field, warning: inputWarning } = useTextInput({ value, placeholder, isPath: props.isPath, onChange: change });
   useBindings(
     [
       value.trim() !== '' && { keys: ['enter'], hint: verb, run: () => submit() },
@@ -92,7 +94,7 @@ export function ProposalScreen(props: ProposalScreenProps): ReactNode {
         props.warning !== undefined && notice('warn', props.warning, columns - 2),
         BLANK,
         line(' ', dim(`${label}: `), field(columns - label.length - 4)),
-        warning !== undefined && notice('warn', warning, columns - 2),
+        inputWarning !== undefined && notice('warn', inputWarning, columns - 2),
         BLANK,
       ]}
       body={

@@ -159,7 +159,9 @@ export class RejectionLog {
   /** Counts a rejected connection. @returns undefined if it came from a member rather than a client */
   add(line: LogLine): Rejection | undefined {
     const { evidence, names } = this.#cluster;
+    // With --client-cert-allowed-hostname, a member always fails the handshake with its own JSON gateway.
     if (isLockedOutGateway(evidence, line)) return undefined;
+    // `host` is the member that logged the line. A loopback address therefore stands for that member's host.
     const { host = '', remote: address = '?' } = line;
     const error = cleanLine(line.error || line.message).slice(0, 200);
     const errorReason = REASONS.find(({ match }) => match.test(error)) ?? OTHER;
@@ -192,7 +194,7 @@ export class RejectionLog {
  * that member is known to fail its handshakes.
  */
 function isFromMember(line: LogLine, from: MemberEvidence, { lines, at }: Evidence): boolean {
-  // Only the peer port checks the names in a certificate.
+  // Only the peer port checks the names in a certificate, so a line that logs them (`names`) is from that port.
   if (line.port === 'peer' || (line.port === undefined && line.names !== undefined)) return true;
   const now = at + (from.clock?.skewMs ?? 0);
   if (from.name === line.host) return isFromGateway(line, from, now);

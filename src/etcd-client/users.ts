@@ -1,4 +1,8 @@
-/** Reads and changes etcd's own users and roles. The numbers are protobuf field numbers of etcd's Auth service. */
+/**
+ * Reads and changes etcd's own users and roles. The numbers are protobuf field numbers of etcd's Auth service
+ * (rpc.proto). In a request, 1 is the name of the user or role, and 2 the password. In an answer, 2 is the list that
+ * was asked for: names, a user's roles, or a role's permissions.
+ */
 
 import { encodeMessage } from '../etcd/protobuf.ts';
 import { type EtcdUsers, hasOwnLogin, type MessageFields, type UserStep } from '../etcd/users.ts';
@@ -37,7 +41,9 @@ export async function readUsers(client: EndpointClient): Promise<EtcdUsers> {
 
 /** @throws EndpointError */
 export async function changeUsers(client: EndpointClient, { method, request }: UserStep, password?: string) {
-  await client.askAuth(method, encode(password === undefined ? request : { ...request, 2: password }), true);
+  // Such a change is not safe to repeat.
+  const isSentOnce = true;
+  await client.askAuth(method, encode(password === undefined ? request : { ...request, 2: password }), isSentOnce);
 }
 
 /**

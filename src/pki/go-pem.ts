@@ -64,6 +64,7 @@ function readBlockAt(text: string, from: number): { block?: PemBlock; rest: numb
   if (bodyEnd < 0) return { rest: text.length };
   const endMarkerStart = isEmpty ? bodyEnd : bodyEnd + 1;
   const trailer = readLineAt(text, endMarkerStart + END.length);
+  // A dash is no base64. Finding one early saves decoding a body that runs on through other blocks.
   const isWellFormed = trailer.line === `${label}${DASHES}` && !hasBetween(text, '-', bodyStart, bodyEnd);
   const der = isWellFormed ? decodeBase64(text.slice(bodyStart, bodyEnd)) : undefined;
   return der === undefined ? { rest: bodyStart } : { block: { label, der, headers }, rest: trailer.next };

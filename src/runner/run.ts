@@ -96,8 +96,8 @@ export async function runRequest(
   options: AccessOptions & { dryRun?: boolean },
 ): Promise<number> {
   if (options.dryRun) return planRequest(io, request, options);
-  const { skipped } = await performRequest(io, request, options);
-  return skipped ? EXIT.partly : EXIT.ok;
+  const { skipped: skippedHosts } = await performRequest(io, request, options);
+  return skippedHosts ? EXIT.partly : EXIT.ok;
 }
 
 /**
@@ -132,6 +132,7 @@ export async function planRequest(
     // A diff is printed as it is, so that the lines of files are not wrapped.
     else if (lastPlan) io.out(formatPlan(lastPlan, options).join('\n'), options.diff ? 'as-is' : undefined);
   }
+  // A plan without actions is not done if it waits for an external CA's signatures, or has skipped hosts.
   const hasNothingToDo =
     lastPlan === undefined || (lastPlan.actions.length === 0 && !lastPlan.waiting && !lastPlan.skipped);
   // Settings that a plan cannot apply count only in a replay, which has no `operation`.

@@ -30,6 +30,7 @@ export const getKeyFile = (anchor: Anchor): string => CA_FILES[anchor].key;
 export const getNextKeyFile = (anchor: Anchor): string => `next-${getKeyFile(anchor)}`;
 
 const isCaPart = (value: unknown): boolean => isObject(value) && typeof value.certificatePem === 'string';
+/** `signer` holds the profile's `ca` settings with which the old CA signs until all members trust the new one. */
 const isRotation = (value: unknown): value is Rotation =>
   isObject(value) &&
   ROTATION_PHASES.some((phase) => phase === value.phase) &&
@@ -152,7 +153,10 @@ export class CaFiles {
     await this.writeTrusted();
   }
 
-  /** Records the CAs that an abandoned rotation had already dropped, so that a host which still trusts them is recognized. */
+  /**
+   * Records the CAs that an abandoned rotation had already dropped, so that a host which still trusts them is
+   * recognized. Only the last phase drops any.
+   */
   async abandon(rotation: Rotation): Promise<void> {
     if (rotation.phase !== 'removal') return;
     const former = await this.#createFormerFolder(rotation);
@@ -182,8 +186,8 @@ export class CaFiles {
   }
 
   /**
-   * Call once the cluster has passed its verification. After the last phase, this moves the old CAs aside. Every step
-   * can be repeated after an interruption.
+   * Call once the cluster has passed its verification. An earlier phase is only marked as verified. After the last
+   * phase, this moves the old CAs aside. Every step can be repeated after an interruption.
    */
   async concludePhase(): Promise<void> {
     const rotation = await this.rotation();

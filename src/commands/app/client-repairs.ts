@@ -83,6 +83,7 @@ class ClientRepairs {
     const end = await repairSavedClient(this.#io, {
       ...{ test, job, target: before.target, given: { ssh: this.#members }, options: this.#toOptions(job) },
       confirmIdentity: ({ facts, question }) => job.confirm(facts, question),
+      // Scripts that pipe their answers expect a question for each part of the installation.
       confirmEach: this.#io.interactive ? undefined : job.confirm,
     });
     if (end.kind === 'declined') return { outcome: 'declined', report: this.describe(before) };

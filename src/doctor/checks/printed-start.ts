@@ -48,6 +48,7 @@ function compareStarts(evidence: Evidence, member: MemberEvidence, { present, ne
     refusals: [],
     latestFile: from,
   };
+  // The next start is expected to match the present state. `user` lists the names and IDs of the expected account.
   const planned = [{ ...present, user: [present.user] }];
   return findHarm(
     findStartProblems(start, { planned, data: describeData(evidence, member), isAlone: isAlone(evidence) }),
@@ -58,15 +59,16 @@ const checkRecreation: Check = (evidence, member) => {
   const { container, dataDir, process } = member;
   const { recreation, files = [] } = container?.compose ?? {};
   if (recreation === undefined) return t`Compose could not show the new container’s volumes and image.`;
-  const { present, next, image, movedMount, hasOwnLog } = recreation;
+  const { present, next, image, movedMount, hasOwnLog: mayHaveUnmountedWal } = recreation;
   const folders = [present, next].flatMap(({ settings }) => [settings['data-dir'] ?? '', settings['wal-dir'] ?? '']);
+  // If a path still has a shell's variable or command in it, the real folder is unknown.
   if (dataDir === undefined || folders.some((path) => /[$`]/.test(path))) return t`Its data directory was not checked.`;
 
   // A new container starts without the files that the previous one wrote outside its mounts.
   const isMounted = container?.mounts?.some(({ hostPath }) => `${dataDir.path}/`.startsWith(`${hostPath}/`));
   // The prefix "container:" marks a path that is in no mount.
   const isDataInContainer = !isMounted || present.settings['wal-dir']?.startsWith('container:');
-  if (isDataInContainer && (dataDir.hasWal || hasOwnLog || process !== undefined))
+  if (isDataInContainer && (dataDir.hasWal || mayHaveUnmountedWal || process !== undefined))
     return t`A new container would delete etcd’s data, which is not in a volume. Move the data to one first.`;
   // Another image is safe only if both versions are known, so that they can be compared below.
   if (!image.isSame && (present.version === undefined || next.version === undefined))
@@ -91,12 +93,13 @@ const checkManualStart: Check = (evidence, member) => {
   if (user === undefined)
     return t`The account that runs it is unknown. Paste the command again with its prompt or sudo.`;
 
+  // Of the settings, only force-new-cluster is checked here: it would remove all other members.
   const next = { settings: { 'force-new-cluster': getSettingValue(member, 'force-new-cluster') }, user, version };
   // Without data, there is no account or version to keep.
   const lastRun = process ?? (dataDir.hasWal ? dataDir.writtenBy : { user, version: undefined });
   if (lastRun === undefined) return t`Its data directory was not checked.`;
-  const hasVersion = process !== undefined || lastRun.version !== undefined;
-  if (hasVersion && (version === undefined || lastRun.version === undefined))
+  const hasVersionToKeep = process !== undefined || lastRun.version !== undefined;
+  if (hasVersionToKeep && (version === undefined || lastRun.version === undefined))
     return t`${program} may not be the etcd version that wrote the data (${lastRun.version ?? '?'}), and an upgrade cannot be undone.`;
   const present = { ...next, user: lastRun.user, version: lastRun.version };
   return compareStarts(evidence, member, { present, next, from: program });

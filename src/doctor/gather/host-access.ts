@@ -47,10 +47,12 @@ export function findHostAccess(member: MemberEvidence, context: HostContext): Ho
   const cluster = describeCluster(evidence, []);
   // `present` is the member's current TLS setup: the certificates that it presents and the CAs that it trusts.
   const present = describePresent(member, cluster);
-  const [ca, certificate, key] = findHostFiles(present, cluster, true) ?? [];
-  const hasCertificate = present.presents.client !== undefined || isFlagOn(member, 'auto-tls');
-  const acceptsAnyClient =
-    hasCertificate && present.trusts.client === undefined && !isFlagOn(member, 'client-cert-auth');
+  // There are no files at all unless the host has both the server's CA and, if one is needed, an accepted pair.
+  const prefersClientPair = true;
+  const [ca, certificate, key] = findHostFiles(present, cluster, prefersClientPair) ?? [];
+  const [clientPortChain, clientPortCas] = [present.presents.client, present.trusts.client];
+  const hasCertificate = clientPortChain !== undefined || isFlagOn(member, 'auto-tls');
+  const acceptsAnyClient = hasCertificate && clientPortCas === undefined && !isFlagOn(member, 'client-cert-auth');
   if (ca === undefined && !acceptsAnyClient) return undefined;
 
   const pairArguments = certificate && key ? ['-cert', certificate.path, '-key', key.path] : [];
@@ -59,6 +61,7 @@ export function findHostAccess(member: MemberEvidence, context: HostContext): Ho
   return {
     caPem: ca && toCertificatePem(...readCertificates(ca, member.name)),
     open({ url, host, port }, alpn) {
+      // A route says at which address the host reaches a name or address from inside the member's container.
       const address = findRoute(member, url)?.address ?? (isWildcardAddress(host) ? '127.0.0.1' : host);
       // The script's first four arguments name an account. Empty ones keep root.
       const args = ['', '', '', '', '-connect', `${formatUrlHost(address)}:${port}`, '-alpn', alpn, ...pairArguments];
@@ -74,13 +77,14 @@ export function findHostAccess(member: MemberEvidence, context: HostContext): Ho
  */
 export async function askHealth(client: EndpointClient, signal: AbortSignal): Promise<Sample | undefined> {
   const sample = await pollPastElection(
-    // Repeats while the leader ID is 0, which means that there is no leader.
     () => sampleEndpoint(client, { name: client.host, url: client.url }),
+    // Repeats while the leader ID is 0, which means that there is no leader.
     ({ leaderId }) => leaderId === '0',
     signal,
   );
   return sample.failedAt === undefined || sample.failedAt === 'etcd' ? sample : undefined;
 }
 
+/** Why a member is unhealthy: etcd's own error, such as "no leader", or else the request's error or the alarms. */
 export const describeComplaint = ({ complaint, error, alarms }: Sample): string =>
   complaint ?? error ?? alarms.join(', ');

@@ -69,8 +69,8 @@ export async function verifyRun(
     });
   let proof = await verify();
   const failures = proof.health.members.flatMap(({ up, sample }) => (up ? [] : [sample.failure]));
-  // An election, after a member returned or a connection broke, ends within seconds and is no failure. Nor is a port that a starting
-  // member has not opened yet.
+  // An election, after a member returned or a connection broke, ends within seconds and is no failure: the port is
+  // open but `silent` meanwhile. Nor is a port that a starting member has not opened yet (`refused`).
   const mayBeTemporary = failures.every((failure) => failure === 'silent' || failure === 'refused');
   if (!proof.ok && mayBeTemporary) {
     const { waitForQuorum } = await import('../../health/wait.ts');
@@ -91,7 +91,7 @@ export async function verifyRun(
   );
   await storeRevocations(options, { members, credentials, transports }, readOnly);
   // The start at boot needs no check after an empty plan, which has just checked it, or after a renewal, which changes
-  // only certificates.
+  // only certificates. The members of `try` (`embedded`) have no service manager.
   if (!readOnly && !isRenewal(options.operation) && options.embedded === undefined) {
     const { verifyBoot } = await import('./boot.ts');
     await verifyBoot(options, transports, await factsAfterRun);
@@ -105,6 +105,7 @@ export async function verifyRun(
     ...formatSummary(profile, proof, readOnly, await chooseLength(options)),
     ...(await verifyPhase(options, transports)),
     ...(await verifyRevocation(options, transports)),
+    // A removal takes members that are down out of this run's profile, so the early return above misses them.
     ...(absentMembers.length > 0
       ? [
           t`${formatList(absentMembers, t`does`, t`do`)} not respond but ${pluralize(absentMembers.length, t`is`, t`are`)} still in the cluster.`,
@@ -142,13 +143,17 @@ async function explainFailedProof(
 
 async function chooseLength({ operation, state }: ConvergeOptions): Promise<SummaryLength> {
   if (isRenewal(operation)) return 'renewal';
-  // Details of the verification would bury the result of an operation that is not about certificates.
+  // Details of the verification would bury the result of an operation that is not about certificates. Such an
+  // operation has a `headline`, its own first line of the summary.
   if (operation.headline !== undefined) return 'brief';
   // The checks are listed once, after the setup.
   return (await state.read()).bootstrappedAt === undefined ? 'full' : 'routine';
 }
 
-/** @throws WizardError `state` where no client bundle is on this machine */
+/**
+ * @returns `plain`: the members may serve without TLS, as in an adopted cluster before its first replay
+ * @throws WizardError `state` where no client bundle is on this machine
+ */
 export async function requireMemberAccess(
   profile: Profile,
   state: ClusterState,

@@ -59,6 +59,7 @@ async function findState(io: CommandIo, name: string): Promise<ClusterState | un
   const loaded = await openProfile(io, name).catch(() => undefined);
   if (loaded !== undefined) return new ClusterState(io.paths.state, loaded.profile.name);
   const state = new ClusterState(io.paths.state, name);
+  // `name` may also be a profile's path, which names no state folder.
   return /^[a-z0-9-]+$/.test(name) && existsSync(state.folder) ? state : undefined;
 }
 

@@ -29,8 +29,8 @@ import { planClient } from './plan-client.ts';
  * external CA.
  * @param getsLogin a Vault login that can sign for the client is available
  */
-export const canIssue = ({ profile, stored }: LoadedProfile, getsLogin: boolean): boolean =>
-  stored &&
+export const canIssue = ({ profile, stored: isSavedProfile }: LoadedProfile, getsLogin: boolean): boolean =>
+  isSavedProfile &&
   !hasLimitedClients(profile) &&
   profile.ca.allowedNames.client === undefined &&
   (signsWithKey(profile) || getsLogin);
@@ -82,7 +82,7 @@ async function needsOnlyCertificate(io: CommandIo, profile: Profile, client: Cli
  * @returns false if the plan was declined
  */
 export async function issueClient(
-  given: CommandIo,
+  originalIo: CommandIo,
   loaded: LoadedProfile,
   client: Client,
   context: { access: AccessOptions; job: PlanJob },
@@ -90,7 +90,7 @@ export async function issueClient(
 ): Promise<boolean> {
   const { commonName } = client;
   const { name, certificates } = loaded.profile;
-  const io = await loadSecretFiles(given, context.access);
+  const io = await loadSecretFiles(originalIo, context.access);
   const apply = (file: ProfileFile): ProfileFile => {
     const clients = file.certificates?.clients ?? certificates.clients;
     const others = clients.filter((each) => each.commonName !== commonName);
@@ -100,6 +100,7 @@ export async function issueClient(
   // Of the user's profile edits, the run applies only this client's entry.
   const owns = ownFields(['certificates', 'clients', commonName]);
   // A client that needs only a certificate gets a short plan that changes no member. Any other gets a full plan.
+  // The short plan leaves unrelated work to a later run (`postpones`), and gets no journal entry (`hasOwnRecord`).
   const operation: Operation = (await needsOnlyCertificate(io, loaded.profile, client))
     ? { owns, allowed: { postpones: true }, hasOwnRecord: true, plan: planClient(commonName) }
     : { owns, allowed: {} };

@@ -31,6 +31,7 @@ export async function readHostArguments(args: readonly string[], context: Contex
 
 /** @returns undefined if the argument is only a member's name */
 async function parseArgument(argument: string, { hosts, lost, lookups }: Context): Promise<HostAnswer[] | undefined> {
+  // A word with a dot is an address or a DNS name, unless a present or lost member has that name.
   if (MEMBER_NAME.test(argument) && !argument.includes('.')) return undefined;
   if (lost.includes(argument) || hosts.some(({ name }) => name === argument)) return undefined;
   // Parsed without the other hosts, the argument cannot conflict with any of them.
@@ -59,7 +60,7 @@ const createHostError = (message: string): WizardError =>
 /** Formats a host for a printed command. `readHostArguments` reads the result as the same host, without a DNS lookup. */
 export function formatHostArgument({ member, address, dnsName, details }: JoiningHost): string {
   if (address === undefined) return member;
-  // A zone with other characters is left out.
+  // A zone is left out unless it is one plain word.
   const zone = /^[\w.-]+$/.test(details?.zone ?? '') ? [`zone=${details?.zone}`] : [];
   return [`${member}=${address}`, details?.dnsNames ?? dnsName ?? [], zone].flat().join(' ');
 }

@@ -114,6 +114,7 @@ async function buildChange(
   }: MemberOptions,
 ): Promise<ConvergeRequest> {
   const state = new ClusterState(io.paths.state, loaded.profile.name);
+  // The endpoints that clients may still have after the change.
   const formerUrls = listClientUrls(loaded);
   // Hosts that a rescue removed from the profile. One that is added again gets its earlier settings.
   const lost = await readLostHosts(state);
@@ -174,13 +175,13 @@ async function buildChange(
       operation: createMemberUpdate({ formerUrls, command }),
       edit: { apply: edit, when: 'signed' },
     };
-  const [identity] = former ? listMembers({ ...loaded.profile, hosts: [former] }) : [];
-  const joins = verb === 'remove' ? undefined : unique([newName, ...more.map((each) => each.member)]);
-  const retires = former && findRetiring(former, profile, verb);
+  const [formerMember] = former ? listMembers({ ...loaded.profile, hosts: [former] }) : [];
+  const joiningNames = verb === 'remove' ? undefined : unique([newName, ...more.map((each) => each.member)]);
+  const retiringHost = former && findRetiring(former, profile, verb);
   const operation = createMemberChange({
-    ...(verb !== 'add' && { leaves: identity ?? { name } }),
-    ...(joins !== undefined && { joins }),
-    ...(retires && { retires }),
+    ...(verb !== 'add' && { leaves: formerMember ?? { name } }),
+    ...(joiningNames !== undefined && { joins: joiningNames }),
+    ...(retiringHost && { retires: retiringHost }),
     formerUrls,
     command,
     ...(acceptsFaults && { acceptsFaults }),
@@ -231,6 +232,7 @@ function createNameError(before: Profile, name: string, verb: Verb): WizardError
 /** The arguments of the command that repeats this change. */
 function listArguments(change: Change, more: readonly JoiningHost[]): string[] {
   const { verb, name, address, addresses = {}, dnsName, details, newName } = change;
+  // The flags cannot express several hosts, or `details` such as a zone. The form NAME=HOST can.
   if (verb === 'add' && (more.length > 0 || details !== undefined))
     return [{ ...change, member: name ?? '' }, ...more].map(formatHostArgument);
   return [

@@ -1,5 +1,8 @@
 ## Part of the facts script: functions that report a running etcd, and collect the paths of settings files in `texts`.
 ## discovery-texts.sh prints those files later.
+## From other parts: `NL`, `TAB`, `has_line` and `say`, which prints a record (shell-helpers.sh); `ask_program`, which
+## runs a program and sets `answer`; and `asked_discover`, which is not empty if the question `discover` was asked.
+## discovery.ts replaces the placeholder TEXT with the most bytes that are read of a file or an environment.
 
 ## A line of `texts` is `PATH<tab>PLACE<tab>INSIDE`: the path as etcd sees it, the path at which this script can read
 ## the file, and the container or its process (empty for the host). `running_programs` lists the running etcd
@@ -11,6 +14,8 @@ text() {
 }
 # configs: the configuration files that a text on standard input names.
 configs() {
+  ## The text is split into words. A word counts if it follows --config-file or ETCD_CONFIG_FILE, or is the absolute
+  ## path of a YAML file.
   tr '\000' '\n' | sed "s/[[:space:]=\"',;{}()]\\{1,\\}/\\$NL/g" | sed -n -e '/^--*config-file$/{n;p;}' -e '/^ETCD_CONFIG_FILE$/{n;p;}' -e '/^\/.*\.ya*ml$/p' | head -n 20
 }
 # settings PATH...: adds files and the configuration files that they name.
@@ -18,6 +23,7 @@ settings() {
   [ $# -gt 0 ] || return 0
   IFS=$NL regular=
   for file; do [ ! -f "$file" ] || regular=$regular$NL$file; done
+  ## `naming` lists the files that may name a configuration file, so that only those are searched.
   naming=$(grep -alsE 'config-file|ETCD_CONFIG_FILE|\.ya*ml' -- $regular /dev/null)
   for file; do
     text "$file"
@@ -37,6 +43,7 @@ read_version() {
 report_environment() {
   IFS=$NL kept=
   for variable in $environment; do
+    ## A leading `|` marks a line as plain text that belongs to the record above it (facts-lines.ts).
     case ${variable%%=*} in *PASSWORD* | *SECRET*) ;; ETCD_*) kept="$kept|$variable$NL" ;; esac
     [ ${#kept} -lt @TEXT@ ] || break
   done
@@ -68,6 +75,7 @@ etcd_process() {
   [ -n "$container" ] || [ ! -e "$dir/ns/net" ] || [ "$dir/ns/net" -ef /proc/self/ns/net ] || container=machine
   # A process with another root folder runs in a container or a chroot.
   [ ! -e "$dir/root/" ] || [ "$dir/root/" -ef / ] || container=${container:-yes}
+  ## `read_uids` sets `effective_uid`, and `find_account` sets `account`.
   if read_uids "$dir" && find_account "$effective_uid"; then owner=$account; else owner=$(stat -c %U "$dir" 2>/dev/null); fi
   # Usually the program is the first file that is mapped.
   exe=
@@ -89,6 +97,7 @@ etcd_process() {
     *)
       # A Go program takes a tenth of a second to start on a Pi: what this one says is not asked again.
       [ -z "$asked_discover" ] || [ -n "$container" ] || [ ! -x "$exe" ] || read_version "$exe"
+      ## facts-report.sh reuses this version if it is asked about the same program.
       [ -z "$version" ] || known_exe=$exe known_version=$version ;;
   esac
   # The next start runs the file that has this path now.
@@ -132,6 +141,7 @@ etcd_process() {
   for path in $(printf '%s\n' "$words" | sed -n -e 's/^--*config-file=//p' -e '/^--*config-file$/{n;p;}' -e 's/^ETCD_CONFIG_FILE=//p'); do
     case $path in /*) ;; *) path=${cwd%/}/$path ;; esac
     place=$path inside=
+    ## `resolve_mount` sets `place` to the file's path below `roots`, without following links out of the container.
     if [ -n "$container" ]; then inside=$pid mounts= roots=/proc/$pid/root; resolve_mount "$path"; fi
     if may_read "$dir" "$place"; then text "$path" "$inside" "$place"; else say unread "$path" "$inside"; fi
   done

@@ -17,7 +17,10 @@ import { renderUnit } from './unit.ts';
  */
 const DROP_IN = /^\/(?:etc|run)\/systemd\/system(?:\.control)?\/[\w@.-]+\.service\.d\/[\w@.+-]+\.conf$/;
 
-/** The unit's file and its drop-ins, including those that systemd has not loaded yet but will before the next start. */
+/**
+ * The unit's file and its drop-ins, including those that systemd has not loaded yet but will before the next start.
+ * Without facts about that start, `fragment` lists the loaded ones.
+ */
 const listUnitFiles = ({ facts, service }: RuntimeHost): string[] =>
   facts.launch?.unitFiles.length ? facts.launch.unitFiles : (service?.fragment?.split(' ') ?? []);
 
@@ -64,6 +67,7 @@ export const SYSTEMD: HostRuntime = {
     ];
   },
 
+  // These commands are only shown in the plan. The script below is what runs.
   listPostWriteCommands: (layout, write) =>
     listUnitCommands(layout, write, { reload: write.written.some(({ path }) => path === layout.unitFile) }),
 

@@ -75,6 +75,7 @@ export class Admin {
   async #readWith(token: string, steps: readonly PrepareStep[]): Promise<AdminView> {
     if (!/^[\x21-\x7e]+$/.test(token))
       throw new VaultError('token-invalid', t`A token contains only ASCII characters and no spaces.`);
+    // The token is the user's, not `obtained` by a login of this run, so closing the session must not revoke it.
     const session = new VaultSession(this.#client, token, { label: ADMIN.label, obtained: false });
     await session.lookup();
     return { session, steps: await inspectSteps(session, steps, this.#now()) };

@@ -35,7 +35,8 @@ const METRICS_PORT: Pattern = {
 };
 
 /**
- * The ports of the non-loopback listen URLs in a JSON log line. K3s listens on the same port on both kinds of address.
+ * The ports of the non-loopback listen URLs in a JSON log line. K3s listens on the same port on both kinds of address:
+ * `"listen-peer-urls":["https://127.0.0.1:2380","https://10.0.0.1:2380"]`.
  */
 const listExternalPorts = (raw: string): string[] =>
   [...raw.matchAll(/listen-(?:peer|client)-urls":\[([^ ]{1,500}?)"\]/g)]
@@ -59,6 +60,7 @@ const mapLoopbackOnlyByPort = memoizeByLog((lines) => {
 
 /**
  * Whether the line's connection went to a non-loopback address, at a port that the text shows open on loopback only.
+ * `target` is the dialed HOST:PORT or URL, and `remote` only its host.
  */
 function dialsLoopbackOnlyPort({ target = '', remote = '' }: LogLine, lines: readonly LogLine[]): boolean {
   const port = /:(\d+)(?:\/|$)/.exec(target.replace(/^\w+:\/\//, ''))?.[1] ?? '';
@@ -110,6 +112,7 @@ const LOOPBACK_EVIDENCE = t`The port is published, but etcd listens on 127.0.0.1
  */
 const detectPublishedLoopback = forEachDial((dial, evidence) => {
   const member = findMember(evidence, dial.to);
+  // `plain` is the port's answer to a plain-text probe.
   const isUnanswered = isRefused(dial) || dial.plain === 'closed';
   if (member === undefined || !isRunning(member) || !hasKnownSettings(member) || !isUnanswered) return undefined;
   const published = member.container?.network?.ports.find(({ outside }) => `${outside}` === parseUrl(dial.url)?.port);
@@ -129,6 +132,7 @@ const detectPublishedLoopback = forEachDial((dial, evidence) => {
 /** By default etcd listens on 127.0.0.1, so no client outside its container can connect. */
 const detectContainerLoopback: Check = inPastedText(({ lines }) => {
   const published = findPublished(lines);
+  // After a fatal line, etcd does not listen at all.
   if (published === undefined || lines.some(({ raw, level }) => level === 'fatal' || IS_REACHABLE.test(raw))) return [];
   const isFailure = (line: LogLine): boolean =>
     line.program !== 'etcd' && !published.includes(line) && FAILURE_WORD.test(line.raw) && !OTHER_FAULT.test(line.raw);
@@ -231,6 +235,7 @@ export const listensElsewhere: Cause = {
       on: 'text',
       blames: 'other',
       summary: t`REMOTE listens only on 127.0.0.1, so it refuses other hosts.`,
+      // `line.port` is the kind of port, if the line shows it: 'client' or 'peer'.
       when: (line, _match, lines) => line.port !== 'peer' && dialsLoopbackOnlyPort(line, lines),
     },
     // The text shows the listen URLs of the dialing member. The others were probably started the same way.

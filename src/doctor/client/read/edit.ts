@@ -65,9 +65,10 @@ export function setValues(
     const field = findField(section, keys) ?? section.fields.findLast((each) => each.key === key);
     const value = field?.values[0];
     if (value?.text === text) continue;
-    // Programs refuse a file beside the inline value or expression that it should replace.
+    // Programs refuse a file beside the inline value or expression that it should replace, such as `caData` for `ca`.
     if (!field && section.style === 'key' && findField(section, rules.settings[`${role as ClientFileRole}Data`]))
       return undefined;
+    // `rewrite` handles the settings that can only be written together, such as positional arguments.
     if (key !== undefined && section.rewrite?.keys.includes(key)) rewritten.push([key, text]);
     else if (isNarrow && field?.isInherited) added.push([field.key, text]);
     else if (field && value && !isInline(value.text)) splices.push(replaceValue(source, field, value, text));
@@ -114,7 +115,7 @@ const CLIENT_FOLDER = /^\/etc\/etcd-clients\/[^/]+$/;
 export function listNewMounts({ source, section }: ConnectionSettings, change: ClientChange): string[] {
   const { container, fields } = section;
   if (container === undefined) return [];
-  // A pasted excerpt may lack the mounts. A folder that its settings name is then assumed to be mounted.
+  // A pasted excerpt (`knownOnly`) may lack the mounts. A folder that its settings name is then assumed to be mounted.
   const showsAccess = (named: string, path: string) =>
     named === path || (source.knownOnly && posix.dirname(named) === posix.dirname(path));
   const paths = FILE_ROLES.flatMap((role) => change[role] ?? [])
@@ -150,6 +151,7 @@ function planAddress(
   const { section } = connection;
   const { settings } = connection.rules;
   const { scheme, endpoint: moved } = change;
+  // `moved.of` is the one endpoint that gets another host or port.
   const addressChange: AddressChange = moved?.of.url === endpoint.url ? { host: moved.host, port: moved.port } : {};
   if (addressChange.port !== undefined && address.port === undefined && findField(section, settings.port)) {
     values.push(['port', String(addressChange.port)]);
@@ -161,6 +163,7 @@ function planAddress(
   const isHostOnly = settings.hosts?.includes(address.field.key);
   const writtenScheme = isHostOnly && !settings.scheme ? undefined : scheme;
   if (connection.getScheme(writtenScheme, change) !== scheme) return undefined;
+  // An address whose field is not in the section is the program's default, and has no text to edit.
   const hasSchemeInText = address.scheme && section.fields.includes(address.field);
   if (!isHostOnly || hasSchemeInText) addressChange.scheme = scheme;
   else if (settings.scheme && !values.some(([role]) => role === 'scheme')) values.unshift(['scheme', scheme]);
@@ -198,5 +201,6 @@ export function planChange(
     if (text !== formatAddress(first)) values.unshift([role, text]);
     return [];
   });
+  // Mounts that cannot be added are left to the user, and do not prevent the rest of the change.
   return join([...addressSplices, setValues(connection, values, isNarrow), planMounts(connection, change) ?? []]);
 }

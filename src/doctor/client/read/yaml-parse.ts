@@ -25,7 +25,7 @@ function parseStrictly(text: string) {
   return documents;
 }
 
-/** A comment, a string, a bracket or a line break. */
+/** A comment, a string, a bracket or a line break. A `#` or quote within a word, as in `a#b` or `it's`, starts none. */
 const FLOW_TOKEN = /(?<![^\s"'[\]{}])#.*|(?<![^\s[{,])(?:"(?:[^"\\]|\\.){0,999}"|'[^']{0,999}')|[[\]{}\n]/g;
 
 /** Puts what is in brackets or quotes on one line. Offsets stay the same. */
@@ -65,6 +65,7 @@ function listEntries({ text, lineStarts, part }: Source): Entry[] {
   const entries: Entry[] = [];
   let current: Entry | undefined;
   for (const [index, start] of lineStarts.entries()) {
+    // `text` holds all files one after another, and `part` is the one that is being read.
     if (start < part.start || start >= part.end) continue;
     const end = lineStarts[index + 1] ?? text.length;
     const row = text.slice(start, end).trimStart();
@@ -90,6 +91,7 @@ export function findDocuments(source: Source): { start: number; text: string; er
   for (const { start, end, indent, kind } of listEntries(source)) {
     const text = source.text.slice(start, end);
     const error = parse(text)[0]?.errors[0];
+    // Prose and log lines are dropped. A broken setting stays, and `errorAt` gets the offset of its error.
     if (error !== undefined && !SETTING_START.test(text)) continue;
     // Entries with the same shape form one document. Each JSON object is a document of its own.
     const shape = kind === '{' ? `${start}` : `${kind} ${indent}`;

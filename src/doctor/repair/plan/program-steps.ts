@@ -32,30 +32,37 @@ export function listProgramSteps(change: ProgramChange, files: readonly Prepared
 type InstallationParts = Pick<Step, 'tasks' | 'undo' | 'files'>;
 
 function installOnHost(change: ProgramChange, files: readonly Prepared[], cluster: Cluster): InstallationParts {
-  const { member, keys, edits, commands, created, opened } = change;
+  const { member, keys, edits, commands, created: createdByCommands, opened: pathsWithNewAccess } = change;
   const host = member.name;
   // A new key with `into` is created at a temporary `path`, and then moved into that file.
   const targets = [...files.map(({ target }) => target), ...keys.flatMap(({ into }) => into ?? [])];
   const listPaths = (exists: boolean) => targets.flatMap((each) => (each.exists === exists ? each.path : []));
   // The backups get a folder of their own, because the same host may also have a member's steps.
   const record = new HostRecord(change, { ...cluster, stamp: `${cluster.stamp}-client` });
+  // `before` checks and saves the files, and `after` records the result. `putBack` restores the files if this step
+  // fails, and `undo` lets the user do so later.
   const { before, after, putBack, undo } = record.guard({
     replaced: unique([...listPaths(true), ...edits.map(({ path }) => path)]),
-    created: unique([...listPaths(false), ...created, ...keys.flatMap(({ path, into }) => (into ? [] : path))]),
-    opened,
+    created: unique([
+      ...listPaths(false),
+      ...createdByCommands,
+      ...keys.flatMap(({ path, into }) => (into ? [] : path)),
+    ]),
+    opened: pathsWithNewAccess,
     writers: cluster.evidence.failing?.writers,
   });
-  const { task, results } = assemble(host, files, cluster);
+  const { task, results: workFiles } = assemble(host, files, cluster);
   // A redirection or a chain of commands needs a shell that runs as root, too.
   const inRootShell = (command: string) =>
     asRoot(member, / >| && /.test(command) ? `sh -c ${toWord(command)}` : command);
   const installs = files.map(({ target }, index) => {
-    const [from, to] = [inFolder(cluster, host, results[index] ?? ''), toWord(target.path)];
+    const [from, to] = [inFolder(cluster, host, workFiles[index] ?? ''), toWord(target.path)];
     if (target.exists) return `${runOn(target.path, 'tee', change, cluster)} <${from} >/dev/null`;
     const hasKey = keys.some(({ into }) => into === target);
     const access = hasKey ? `-o ${toWord(getServiceUser(member))} -m 600` : '-m 644';
     return asRoot(member, `install -D ${access} ${from} ${to}`);
   });
+  // A key with `isAppended` shares its file with the certificate.
   const keyMoves = keys.flatMap(({ path, into, isAppended }) => {
     if (into === undefined) return [];
     const [from, to] = [toWord(path), toWord(into.path)];
@@ -82,6 +89,7 @@ function installOnHost(change: ProgramChange, files: readonly Prepared[], cluste
 const runOn = (path: string, tool: string, { member }: ProgramChange, { evidence }: Cluster): string =>
   asRoot(member, asAccount(getWriter(evidence.failing, path), `${tool} ${quote(path)}`));
 
+/** Escapes a text for sed's `s|PATTERN|REPLACEMENT|`. A `|` becomes `[|]`, because `\|` can mean "or" to sed. */
 const toPattern = (text: string): string =>
   text
     .replace(/[\\[*^$.]/g, '\\$&')
@@ -130,7 +138,7 @@ function rewrite(rounds: readonly FileEdits[], change: ProgramChange, cluster: C
  * commands.
  */
 function installOnThisComputer(change: ProgramChange, files: readonly Prepared[], cluster: Cluster): InstallationParts {
-  const { task, results } = assemble(CLIENT, files, cluster);
+  const { task, results: workFiles } = assemble(CLIENT, files, cluster);
   const operations: Operation[] = [];
   const backups: FileUndo[] = [];
   // Records the file for the undo. For a new file, the "backup" path is where the undo moves it.
@@ -147,7 +155,7 @@ function installOnThisComputer(change: ProgramChange, files: readonly Prepared[]
   };
   for (const [index, { target, issuance }] of files.entries()) {
     const key = change.keys.find(({ name }) => name === issuance?.name);
-    const [certificate, keyFile] = [results[index] ?? '', `${key?.name}.key`];
+    const [certificate, keyFile] = [workFiles[index] ?? '', `${key?.name}.key`];
     if (key?.isAppended) operations.push({ kind: 'join', file: certificate, parts: [certificate, keyFile] });
     else if (key) install(keyFile, key.into ?? { path: key.path, exists: false, certificates: [] }, 0o600);
     install(certificate, target, key?.isAppended ? 0o600 : 0o644);

@@ -19,9 +19,11 @@ const FATAL_FAULTS = ['file', 'access', 'stopped'] as const;
  * Lets etcd generate a new auto-tls pair. No other party trusts such a certificate, so a new one is as good as the old.
  */
 export function planAutoTls(change: MemberChange, { stamp }: Cluster): void {
+  // A file that exists only inside a container (`mounted: false`) cannot be moved from the host.
   const files = listBrokenAutoTlsFiles(change.member).filter(({ inside }) => inside?.mounted !== false);
   if (files.length === 0) return;
   const paths = files.map(({ path }) => path);
+  // A new pair repairs both kinds of fault: a damaged file, and one that etcd may not read.
   change.faults.add('file').add('access');
   // `renewed` makes the step back these files up, so that an undo can restore them.
   change.renewed.push(...paths);

@@ -13,7 +13,11 @@ import type { UndoState } from '../plan/undo.ts';
 import type { RepairRecord } from '../plan/undo-record.ts';
 import UNDO_STATE from './undo-state.sh';
 
-/** @returns undefined if the host could not be checked with root access */
+/**
+ * The header of undo-state.sh explains the lines that are parsed here.
+ * @param scripts the paths of the repair's undo scripts on this host, latest first
+ * @returns undefined if the host could not be checked with root access
+ */
 export async function readHostState(
   transport: Transport,
   scripts: readonly string[],
@@ -56,6 +60,8 @@ export async function readOwnState(files: RepairRecord['files']): Promise<UndoSt
     // The hash of the file as the repair left it. An interrupted step has recorded none.
     const { sha256: recordedHash } = files.find((each) => each.path === path) ?? {};
     const isAsRepaired = recordedHash !== undefined && presentHash === recordedHash;
+    // `incomplete` lists the backups that are needed but gone. A file that the repair created (`isNew`) needs none: an
+    // undo moves it to the path `backup`.
     if (!isNew && backupHash === undefined && isAsRepaired) state.incomplete.push(backup);
     const canUndo = isNew ? presentHash !== undefined : backupHash !== undefined && presentHash !== backupHash;
     if (!canUndo) continue;

@@ -50,8 +50,8 @@ export function listKubeadmUpdates(state: ProgramState): string[] {
 }
 
 /**
- * After a restore with Kubernetes' data, where no host runs a control plane. New hosts get these steps from `listNextSteps`
- * anyway.
+ * After a restore with Kubernetes' data, where no host runs a control plane. Hosts that do not have this cluster's
+ * files yet (`isNew`) get these steps from `listNextSteps` anyway.
  */
 function listStepsWithoutControlPlane(state: ProgramState): string[] {
   if (!state.isRestored || !state.hasData || state.all.some(({ isNew }) => isNew)) return [];
@@ -68,6 +68,7 @@ const formatScript = (host: ProgramHost, steps: readonly string[]): string =>
  * It is false for an API server that uses another etcd, or kubeadm's own on loopback, because that one must not be switched.
  */
 function hasOldEndpoints({ found, input }: ProgramHost, { hasData }: ProgramState): boolean {
+  // `found` is what the inspection script printed on this host.
   const [text = ''] = found.get('endpoints') ?? [];
   if (text === '' || /\/\/(?:127\.0\.0\.1:|localhost:|\[::1\])/.test(text)) return false;
   const usedEndpoints = text.split(',');
@@ -101,6 +102,7 @@ function lacksSharedAddress({ facts, input }: ProgramHost): boolean {
 
 function listAddressSteps(input: ProgramInput, joined: readonly ProgramHost[], state: ProgramState): string[] {
   const profileAddress = findWantedAddress(input);
+  // If the address belongs to a missing host, `listMissingHostSteps` proposes another one.
   if (profileAddress === undefined || findMissingHolder(state, profileAddress)) return [];
   const getUsedAddress = (host: ProgramHost) => withPort(readAddress(host) ?? profileAddress);
   const outdatedHosts = joined.filter((host) => getUsedAddress(host) !== profileAddress || lacksSharedAddress(host));
@@ -111,7 +113,8 @@ function listAddressSteps(input: ProgramInput, joined: readonly ProgramHost[], s
   ];
   const usedAddress = outdatedHosts.map(getUsedAddress).find((address) => address !== profileAddress);
   if (usedAddress === undefined) return steps;
-  // The user may have given kubeadm that address on purpose.
+  // The user may have given kubeadm that address on purpose. So unless the user has just asked to connect kubeadm
+  // (`isRequested`), both addresses are offered.
   if (!state.isRequested) {
     const hosts = listConsumerHosts(input.profile, 'kubeadm');
     return [
@@ -137,7 +140,7 @@ function listAddressSteps(input: ProgramInput, joined: readonly ProgramHost[], s
  */
 function listMissingHostSteps(survivor: ProgramHost, state: ProgramState): string[] {
   const { input } = survivor;
-  const { all, missing, isRestored, isMemberChange } = state;
+  const { all: inspectedHosts, missing, isRestored, isMemberChange } = state;
   const address = findWantedAddress(input);
   const profileHosts = listConsumerHosts(input.profile, 'kubeadm');
   const stayingHosts = profileHosts.filter((host) => missing.every((each) => each.address !== host.address));
@@ -154,7 +157,7 @@ function listMissingHostSteps(survivor: ProgramHost, state: ProgramState): strin
     ];
   if (stayingHosts.length === profileHosts.length || !(isRestored || isMemberChange)) return [];
   const steps = [heading, `  ${formatConnect(input, stayingHosts)}`];
-  if (address === undefined || all.some((host) => isAddressOf(host, address))) return steps;
+  if (address === undefined || inspectedHosts.some((host) => isAddressOf(host, address))) return steps;
   return [
     t`Make sure that ${address} leads to a remaining control plane host, such as ${survivor.host.address}.`,
     ...steps,

@@ -48,6 +48,7 @@ function checkAddressList({ source, rules }: ConnectionSettings, field: Field, v
   if (hasStrayQuoteOrBackslash(text)) return [checkLiteral(field, value)[0] ?? invalid(field)];
 
   const items = splitItems(text).filter((item) => item !== '');
+  // There is no rule for separators: the programs that need a port are also taken to split only at commas.
   if (rules.needsPort && /[\s;]/.test(text)) {
     const withCommas = replace(value, value.write(items.join(',')));
     return [refused(value.start, t`Only commas may separate the addresses, without spaces.`, withCommas)];
@@ -90,6 +91,7 @@ function checkAddressForm(connection: ConnectionSettings, config: ReadSettings):
   const addresses = targets.map(({ address }) => address);
   const url = addresses.find(({ scheme, field }) => scheme && rules.settings.hosts?.includes(field.key));
   if (url) {
+    // The reader has recorded the URL's scheme as an ignored setting, with the edits that correct it.
     const edits = config.ignored.findLast(({ role }) => role === 'scheme')?.edits;
     notes.push({ ...refused(url.value.start, t`${url.field.name} takes HOST:PORT, not a URL.`), edits });
   }
@@ -105,12 +107,14 @@ const SYSTEM_CAS = /\/(?:ca-certificates\.crt|ca-bundle\.\w+|ssl\/cert\.pem)$/;
  */
 function checkMounts({ source, section, rules }: ConnectionSettings, config: ReadSettings): Note[] {
   const { container } = section;
+  // `mount` is the function that adds mounts. It exists only if all of the container's mounts are known.
   if (container?.mount === undefined) return [];
   const isCovered = (path: string) =>
     container.mounts.some(({ inside }) => inside && `${path}/`.startsWith(posix.join(inside, '/')));
   const outside = FILE_ROLES.flatMap((role) => {
     const { path = '', isInContainer } = config[role] ?? {};
     if (!isInContainer || !path.startsWith('/') || isCovered(path) || SYSTEM_CAS.test(path)) return [];
+    // `findRole` tells a file's role from its content, so an answer shows that the host has the file.
     return { path, field: findField(section, rules.settings[role]), isOnHost: source.findRole?.(path) !== undefined };
   });
   const onHost = outside.filter(({ isOnHost }) => isOnHost);
