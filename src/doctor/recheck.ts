@@ -29,6 +29,7 @@ export function confirmsRepair(finding: Finding, before: CheckResult, now: Check
   const unconfirmedMembers = [...verdict.failing, ...listUnseen(verdict, 'member')];
   if (finding.hosts.some((host) => unconfirmedMembers.includes(host))) return false;
   const [earlier, latest] = [before.inspection, now.inspection];
+  // The last test compares the members of two inspections of a cluster. Without those, the verdict has to suffice.
   if (earlier === undefined || latest === undefined) return true;
   const isClientDiagnosis = latest.diagnosis.client !== undefined;
   if (isClientDiagnosis) return true;
@@ -84,6 +85,7 @@ export function isRechecked(
   { inspection: before }: CheckResult,
   { inspection: now, verdict }: CheckResult,
 ): boolean {
+  // Without two inspections, nothing shows that the later check saw less.
   if (before === undefined || now === undefined) return true;
   const { client } = now.diagnosis;
   if (client !== undefined) {
@@ -95,11 +97,13 @@ export function isRechecked(
       client.verdict === 'works' || client.checks.some(({ id, state }) => id === failedCheck?.id && state === 'passed')
     );
   }
+  // A client that is known only from a member's log may just not have tried again.
   if (finding.isOnlyLogged) return false;
   if (before.evidence.client !== undefined && now.evidence.client === undefined) return false;
   const { members } = before.evidence;
   const blamedMembers = members.filter(({ name }) => finding.hosts.includes(name));
-  // A finding about a client may have vanished only because its host could not be checked this time. The diagnosis lists such skipped checks as `gaps`.
+  // A finding about a client may have vanished only because its host could not be checked this time. The diagnosis
+  // lists such skipped checks as `gaps`. `source` is a place in a client's configuration.
   const isAboutOthers = blamedMembers.length < finding.hosts.length || finding.source !== undefined;
   if (isAboutOthers && now.diagnosis.gaps.length > before.diagnosis.gaps.length) return false;
   // A finding that is not proved may come from any member's log.
@@ -115,11 +119,13 @@ function isStillVisible(
   serving: readonly string[],
 ): boolean {
   const member = findSuccessor(earlierMember, before, now);
+  // A member that the profile no longer has need not be checked. Without a profile, it was merely not found again.
   if (member === undefined) return now.source === 'profile';
   const visibleParts = listVisible(member, now);
   // Once a repair has turned on TLS, a member may answer only on its own host, which has a client certificate.
   if (serving.includes(member.name)) visibleParts.push('status');
   if (listVisible(earlierMember, before).some((part) => !visibleParts.includes(part))) return false;
+  // The skipped checks are comparable only if the earlier inspection has reached the host, too.
   return earlierMember.facts === undefined || countGaps(member, now) <= countGaps(earlierMember, before);
 }
 

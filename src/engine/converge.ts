@@ -43,7 +43,8 @@ type Connections = Map<string, Transport | WizardError>;
 async function connectAndRun(givenOptions: ConvergeOptions): Promise<RoundResult> {
   const connections: Connections = new Map();
   const connect = async (options: ConvergeOptions) => {
-    for (const [host, result] of await options.connect([...connections.keys()])) connections.set(host, result);
+    const triedHosts = [...connections.keys()];
+    for (const [host, result] of await options.connect(triedHosts)) connections.set(host, result);
     return splitConnections(connections).transports;
   };
   try {
@@ -112,7 +113,7 @@ async function planAndRun(givenOptions: ConvergeOptions, connections: Connection
     if (result.outcome === 'waiting' || result.outcome === 'declined') return result;
     if (result.plan.skipped) return { ...result, skipped: result.plan.skipped.hosts };
     // The hosts' healthy state is saved as a baseline for the doctor. After changes, `runPhases` has done that. Without
-    // changes, the facts that were read for the plan still hold.
+    // changes, the facts that were read for the plan still hold. A cluster that is taken down (`removal`) gets none.
     if (result.outcome === 'nothing-to-do' && !result.plan.removal) await recordHealthy(options, facts);
     return result;
   } finally {

@@ -197,6 +197,7 @@ export class Batch {
     if (step.isCheck) {
       // After a wrong password sudo waits for another. Its message is configurable, so any message ends the input.
       if (stream === 'stderr') this.end();
+      // The check expects this line back. If it reads the password instead, sudo did not need one.
       if (line.includes(READY)) this.#send(Buffer.from(`${READY}\n`));
       if (line.includes(ACCEPTED)) step.finish(PASSWORD_RIGHT);
     }

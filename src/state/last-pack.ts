@@ -44,6 +44,7 @@ export const readLastPack = (state: ClusterState): Promise<LastPack | undefined>
 async function computeDigests(state: ClusterState, profile: Profile): Promise<Required<Digests>> {
   const [{ ca, clients, resolved }, ...secrets] = await Promise.all([
     state.read(),
+    // The secrets for the snapshot copies that are kept outside the cluster.
     state.copies.read(),
     state.notifySecret.read(profile),
   ]);

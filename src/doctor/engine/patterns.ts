@@ -120,7 +120,7 @@ export function quoteLine(line: LogLine): string {
   return `${host}${text}${times}`;
 }
 
-/** Restores the letter case of the pasted text. */
+/** A text pasted all in lower or upper case (`letters`) was parsed in its usual spelling, but is quoted as pasted. */
 function restoreLetterCase(text: string, { letters }: LogLine): string {
   if (letters === undefined) return text;
   return letters === 'small' ? text.toLowerCase() : text.toUpperCase();

@@ -20,6 +20,7 @@ export function addListedMembers(
   const known = membersWithSettings.map((member) =>
     findListed(memberList, member) ? { ...member, memberList } : member,
   );
+  // A member that was added but has never started has no name yet.
   const others = memberList.filter(
     ({ name }) => name !== '' && !membersWithSettings.some((each) => each.name === name),
   );
@@ -59,6 +60,7 @@ export function listFailedEndpoints({ members, printed = [] }: Pick<Evidence, 'm
         [clientUrl, peerUrl].some((each) => parseUrl(each)?.host === host),
       );
       return {
+        // The text shows only that etcd gave no healthy answer, which is recorded as the stage `http`.
         from: 'controller',
         to: to?.name ?? host,
         port: 'client',

@@ -61,6 +61,7 @@ export function addRecordedSettings(
   const base = { ...measured, certificates: { ...measured.certificates, clients: certificates.clients }, consumers };
   const file = copyFields<ProfileFile>(
     base,
+    // The record's SSH settings are those of the computer that wrote it, so this computer's replace them.
     withOwnSsh(record.profile, measured),
     recoveredFields.map(({ path }) => path),
   );

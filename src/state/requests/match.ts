@@ -93,16 +93,16 @@ export function matchResponses(input: MatchInput): MatchResult {
 
 /** The certificates of a file; the rest is reported. */
 function parseCandidates(answer: CaResponse, refuse: (file: string, text: string) => void): Candidate[] {
-  const { name, certificates, privateKey, request, problem } = answer;
-  if (privateKey && problem === undefined) {
+  const { name, certificates, privateKey: hasPrivateKey, request: isCsr, problem: readProblem } = answer;
+  if (hasPrivateKey && readProblem === undefined) {
     refuse(
       name,
       t`It contains a private key, which cannot belong to these CSRs: their keys never left the hosts. Remove it from this folder; only the certificate is needed.`,
     );
     return [];
   }
-  if (problem !== undefined) refuse(name, problem);
-  else if (request && certificates.length === 0)
+  if (readProblem !== undefined) refuse(name, readProblem);
+  else if (isCsr && certificates.length === 0)
     refuse(name, t`This is still an unsigned CSR. The CA should return a certificate.`);
   else if (certificates.length === 0) refuse(name, t`It contains no certificate.`);
   return certificates.flatMap((der) => {
@@ -136,8 +136,9 @@ function evaluateCandidate(
   const intermediates = usable.map((each) => each.pem).join('') + chainPem;
   const verified = verifyForRole(spec.role, { leaf: pem, intermediates, roots, now });
   // Problems that the plan would find use its wording; chain problems use the verification's.
-  // The last argument tolerates the harmless differences that `listDifferences` reports as notes.
-  const leafProblems = findLeafProblems(spec, info, now, undefined, [], true);
+  // No issuer or intermediates are passed, since the chain was just verified. `listDifferences` reports the additions.
+  const toleratesAdditions = true;
+  const leafProblems = findLeafProblems(spec, info, now, undefined, [], toleratesAdditions);
   const chainProblems = (verified.ok ? [] : verified.problems)
     .filter(({ code }) => leafProblems.length === 0 || !REPORTED_BY_PLAN.includes(code))
     .map(({ message }) => message.replace(/\.$/, ''));
@@ -146,6 +147,7 @@ function evaluateCandidate(
     problems.push(t`if that is an intermediate CA below the cluster’s CA, add its certificate to the returned files`);
   if (problems.length > 0 || !verified.ok) return { ...emptyResult, problems };
   const path = verified.chain.slice(1);
+  // The verified chain ends at a trusted CA, which may itself be an intermediate. These are the CAs above that one.
   const upperChain = orderChain(
     path.at(-1) ?? certificate,
     [...parseChain(roots), ...parseChain(intermediates)],
@@ -171,7 +173,10 @@ function isIssuerMissing(leaf: Certificate, roots: string, intermediates: string
 /** Codes of verification problems that `findLeafProblems` also reports, in its own words. */
 const REPORTED_BY_PLAN = ['incompatible-usage', 'expired', 'not-yet-valid'];
 
-/** Tolerated differences from the request: extra names or usages, or another subject where it does not matter. */
+/**
+ * Tolerated differences from the request: extra names or usages, or another subject where it does not matter. The
+ * check uses the start of the certificate's life as its time, so that it reports nothing about dates.
+ */
 const listDifferences = (spec: LeafSpec, info: CertificateInfo): string[] =>
   findLeafProblems(spec, info, info.notBefore);
 

@@ -60,8 +60,9 @@ export async function performTask(
     for (const request of state.requests) await send(request);
     return;
   }
+  // From here on, the work is `make`.
   if (step.kind === 'intermediate') return makeIntermediate(session, step, allSteps, now);
-  // The work is `make`. A userpass login gets its password with the first request, an AppRole its secret ID at the end.
+  // A userpass login gets its password with the first request, an AppRole its secret ID at the end.
   const [first, ...rest] = step.createRequests;
   if (first === undefined) return;
   const password = step.kind === 'identity' && step.type === 'userpass' ? { password: secret } : {};

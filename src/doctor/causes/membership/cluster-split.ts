@@ -37,6 +37,7 @@ export const clusterSplit: Cause = {
   title: t`A member has split off and is running its own cluster`,
   explanation: t`The member was started with --force-new-cluster, so it dropped the other members and became its own leader. Members that connect to it are told they were removed, and stop. Data written to this member exists nowhere else.`,
   checks: [checkMembers, detectForgottenFlag],
+  // If the user mentions removing a member, this cause ranks third among the likely consequences.
   suggestedBy: { 'member-removed': 3 },
   leadsTo: [...DOWN, 'member-removed', 'cluster-id-mismatch'],
   instructions: [

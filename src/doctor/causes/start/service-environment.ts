@@ -96,6 +96,8 @@ export const serviceEnvironment: Cause = {
     {
       match: anyCaseOf([
         /Failed to (?:run '[\w-]+' task|load environment files|set up (?:mount namespacing|credentials)|determine user credentials)/,
+        // systemd's statuses from 200 on mean that it could not prepare the process. 203/EXEC is about the program file
+        // itself, not about what the unit needs around it.
         /status=2(?!03)\d\d\/[A-Z_]{3,}/,
         /Failed at step (?!EXEC)[A-Z_]+ spawning/,
         /chown: (?:invalid|unknown) user/,

@@ -34,6 +34,7 @@ function applyLaunch(source: Source, section: Section): Section {
     launch,
     fields: [...(launchVariables ?? []), ...section.fields],
     container: launch.container ?? section.container,
+    // A part that may hold the TLS settings but cannot be read here, such as an included file.
     elsewhere: section.elsewhere ?? launch.elsewhere,
     user: launch.user,
     folder: launch.folder,
@@ -60,9 +61,12 @@ export function listLaunchedFiles(source: Source): Source[] {
     const mounts = launch.container?.mounts;
     // For `--config=PATH`, only the path is kept.
     const words = 'words' in launch ? launch.words.map(({ text }) => text.replace(/^-[\w.-]+=/, '')) : [];
+    // A container's arguments are paths inside it, so they are mapped to the host's paths.
     const namedPaths = words.flatMap((word) => (mounts ? (followMounts(mounts, word, 'inside') ?? []) : word));
     const mountedPaths = mounts?.flatMap(({ host }) => host ?? []) ?? [];
+    // The file that the user gave counts too, if the container sees it through a mount.
     if (mounts && followMounts(mounts, givenPath, 'host')) mountedPaths.push(givenPath);
+    // Notes about unreadable files are dropped, so they need no offset (`at: -1`).
     const files = [...namedPaths, ...mountedPaths]
       .filter((path) => CONFIG_FILE.test(path))
       .flatMap((path) => openFiles(source, joinPath(launch.folder ?? getFolder(source), path), { at: -1, notes: [] }));
@@ -70,6 +74,7 @@ export function listLaunchedFiles(source: Source): Source[] {
     const folder = /patroni$/.test(words.at(-2) ?? '') && files.length === 0 ? namedPaths.at(-1) : undefined;
     const [first] = folder === undefined ? [] : openYamlFolder(source, folder, []);
     if (first) filesByPath.set(folder, { ...first, launcher: source, launch: { ...launch, mergesFolder: true } });
+    // `part` identifies a file. The launcher does not count as its own configuration.
     for (const file of files)
       if (file.part !== source.part) filesByPath.set(file.part.path, { ...file, launcher: source, launch });
   }

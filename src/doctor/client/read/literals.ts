@@ -33,7 +33,7 @@ const DECLARING_WORD = /^(?:export|ENV|const|let|var|mut|name|[A-Z][a-z]+)$/;
 const PATH_PREFIX = /[\w)] *[+/] *$|(?:join|resolve|File|get)\([^()]+, *$/i;
 /** A URL, or HOST:PORT. */
 export const ADDRESS = /^(?:https?:\/\/\S|(?:\[[\da-f:]+\]|[\w.-]+):\d{2,5}(?:$|[,;]))/i;
-/** A string with other words before an address or a port. */
+/** A string with other words before an address or a port: "etcdctl --endpoints=https://kv1", "host=kv1 port=2379". */
 const LONGER_STRING = /[\s=(].*(?:https?:\/\/|\w:2379\b|\bport=)/;
 /** Some programs name the back end in the URL: etcd://kv1:2379, etcd3+https://kv1:2379. */
 const BACKEND = /^etcd\w{0,2}(?:\+(?=https?:)|:\/\/)/;
@@ -47,6 +47,11 @@ export const WORD_SETTING =
 export const SECRET = /pass(?:w|phrase|$)|pwd|token|secret(?:.?(?:access.?)?key)?$|api.?key/i;
 /** Blank lines, comments and log lines. */
 const SKIPPED = /^\s*(?:$|#|\/\/|;|\[?\d{4}[-/]\d\d[-/]\d\d|[IWEF]\d{4} |\w{3} +\d+ \d\d:|\{"level"|time=|Error: )/;
+
+/** Limits for what is remembered of a very long or deeply nested text. */
+const MAX_OPEN_BRACES = 9;
+const MAX_BLOCK_NAMES = 4;
+const MAX_BLOCK_DEPTH = 20;
 
 /** Where a line stands, and the list that receives its literals. */
 interface LineContext {
@@ -77,7 +82,9 @@ interface Token extends TextRange {
   after: string;
 }
 
+/** True for `name = `, `name: ` and `name(`, but not for `https://`. */
 const isFollowedByAssignment = ({ after }: Token): boolean => /^\s?(?:=|[:(](?!\/))/.test(after);
+/** A bare `|` starts a YAML block, which is taken for inline PEM. */
 const isPem = ({ mark, written, text }: Token): boolean => isInline(text) || (!mark && written.startsWith('|'));
 const isLongerString = ({ mark, text }: Token): boolean =>
   mark !== undefined && !ADDRESS.test(text) && !isInline(text) && LONGER_STRING.test(text);
@@ -87,6 +94,7 @@ class LineScanner {
   /** The first names of the line, which name the block below it. */
   readonly blockNames: string[] = [];
   readonly #context: LineContext;
+  /** The line ends with an opening bracket. */
   readonly #opensBlock: boolean;
   /** The names of the braces that are open in this line. */
   readonly #braces: string[] = [];
@@ -105,7 +113,7 @@ class LineScanner {
     const { source } = context;
     for (const { 0: token, 1: mark, 2: written = token, index } of row.matchAll(TOKEN)) {
       if (mark === undefined && COMMENT.test(token)) break;
-      if (token === '{' && this.#braces.length < 9) this.#braces.push(this.#name);
+      if (token === '{' && this.#braces.length < MAX_OPEN_BRACES) this.#braces.push(this.#name);
       if (token === '}') this.#braces.pop();
       const start = offset + index;
       const end = start + token.length;
@@ -144,6 +152,7 @@ class LineScanner {
 
   /** Whether the text is the value of a setting such as "host" or "scheme", which only its name identifies. */
   #isWordValue(text: string): boolean {
+    // A value empties `#names`. "host" and "port" count even then, because positional arguments get these names.
     const isNameUnused = this.#names.length > 0 || /^(?:host|port)$/.test(this.#name);
     return isNameUnused && WORD_SETTING.test(splitName(this.#name)) && /^\w[\w.:-]*$/.test(text);
   }
@@ -157,14 +166,16 @@ class LineScanner {
       this.#name = nameWithRole ?? (this.#pairName || this.#name);
     }
     const name = this.#name;
-    const fromName = source.text.slice(this.#nameStart, Math.min(start, this.#nameStart + 200));
-    const followsName = this.#nameStart >= 0 && /^["']?[\w.-]+["']?[\s:=]*$/.test(fromName);
+    const textFromName = source.text.slice(this.#nameStart, Math.min(start, this.#nameStart + 200));
+    // Only the name and a separator stand before the value, as in `"cacert": `. The field then starts at the name.
+    const followsName = this.#nameStart >= 0 && /^["']?[\w.-]+["']?[\s:=]*$/.test(textFromName);
     // A "{" is a placeholder in a format string.
     const isOpaque = isPem(token) || /(?<!\$)\{/.test(text) || PATH_PREFIX.test(before);
     const write = (next: string) => quoteLike(mark, (BACKEND.exec(written)?.[0] ?? '') + next);
     const values = [{ start, end, text, write }];
     const scope = splitName([...outer, ...this.#braces].join(' '));
     const fieldStart = followsName ? this.#nameStart : start;
+    // guess.ts sets `key` once it has inferred the role.
     if (!SECRET.test(name))
       literals.push({ key: '', name, start: fieldStart, end, values, text, scope, isOpaque, within });
     this.#names = [];
@@ -175,10 +186,12 @@ class LineScanner {
   /** A word that follows a name is usually that name's value. It may be a secret, so it must not become a name. */
   #canBeName(token: Token): boolean {
     const { mark, text } = token;
+    // In a pod's `- name: ETCD_CA` and `value: /ca.pem`, the dash and "value" must not replace the variable's name.
     if (!/^(?!-$|value$)[\w$.-]{1,80}$/.test(text)) return false;
     if (isFollowedByAssignment(token) || text.startsWith('-') || this.#opensBlock) return true;
     const previous = this.#names.at(-1);
     const isInNamePosition = previous === undefined || DECLARING_WORD.test(previous);
+    // A quoted word is a name here only after `name`, as in `name: "ETCD_CA"`.
     return isInNamePosition && (mark === undefined || this.#names[0] === 'name');
   }
 
@@ -186,7 +199,7 @@ class LineScanner {
     this.#names = text.startsWith('-') ? [text] : [...this.#names.slice(-5), text];
     this.#name = text;
     this.#nameStart = start;
-    if (this.blockNames.length < 4) this.blockNames.push(text);
+    if (this.blockNames.length < MAX_BLOCK_NAMES) this.blockNames.push(text);
   }
 }
 
@@ -205,10 +218,10 @@ export const listLiterals = parseOnce((source): Literal[] => {
     header = /^\s{0,99}\[{1,2}([\w. "-]{1,99})\]+\s*$/.exec(row)?.[1] ?? header;
     const indent = /^\s*(?:- +)?/.exec(row)?.[0].length ?? 0;
     // In the `env` of a pod, the name is on the line above the value.
-    const above = row.startsWith('value:', indent) ? blocks.at(-1) : undefined;
-    while ((blocks.at(-1)?.indent ?? -1) >= indent || blocks.length > 20) blocks.pop();
+    const lineAbove = row.startsWith('value:', indent) ? blocks.at(-1) : undefined;
+    while ((blocks.at(-1)?.indent ?? -1) >= indent || blocks.length > MAX_BLOCK_DEPTH) blocks.pop();
     const outer = [header, ...blocks.flatMap(({ names }) => names)];
-    const inherited = (above ?? blocks.at(-1))?.names.at(-1) ?? '';
+    const inherited = (lineAbove ?? blocks.at(-1))?.names.at(-1) ?? '';
     blocks.push({ indent, names: scanLine({ source, literals, outer, inherited }, row, offset) });
   }
   return literals;

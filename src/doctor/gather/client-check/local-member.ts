@@ -28,6 +28,7 @@ export async function listMemberUrls(transport: Transport, signal: AbortSignal):
     return undefined;
   });
   if (report === undefined) return [];
+  // No particular member is wanted, so the best match and the others are treated alike.
   const { member, others } = chooseEtcd(parseDiscovery(report), { name: '' });
   // Only an etcd that runs, or is meant to run, counts.
   const [etcd, second] = [...(member ? [member] : []), ...others].filter(
@@ -53,6 +54,7 @@ export async function findLocalMember(
   signal: AbortSignal,
 ): Promise<Probe[]> {
   const [probe, second] = probes;
+  // In a container with its own network, loopback is not the host's.
   if (probe === undefined || second !== undefined || config.mayHaveOwnNetwork) return probes;
   if (!isRefused(probe) || !isLoopbackProbe(probe)) return probes;
   const { endpoint } = probe;

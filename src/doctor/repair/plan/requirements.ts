@@ -1,6 +1,8 @@
 /**
  * Lists what a member's certificate has to meet (names, usages, a trusted issuer), and where the present one falls
  * short.
+ *
+ * A "move" replaces CAs whose keys are lost with a successor. `isMoving` is true for the CAs on both sides of it.
  */
 
 import { unique } from '../../../base/unique.ts';
@@ -64,7 +66,10 @@ export function listRequirements(change: MemberChange, ports: readonly Port[], c
   };
 }
 
-/** The CA, and the intermediates between it and the present certificates. */
+/**
+ * The CAs whose name constraints bind a new certificate: the signing CA, and the intermediates between it and the
+ * present certificates. None are listed for a CA that takes part in a move.
+ */
 function listIssuingCas(
   { member, files }: MemberChange,
   ports: readonly Port[],
@@ -78,23 +83,23 @@ function listIssuingCas(
 
 function listServerRequirements({ member }: MemberChange, context: Context): Requirements {
   const { evidence, authorities } = context;
-  const { servers } = authorities;
+  const { servers: serverCa, clients: clientCa } = authorities;
   const urls = ['advertise-client-urls', 'listen-client-urls'].flatMap((flag) => getSettingUrls(member, flag));
   const faults = listClientComplaints(member, evidence);
   // etcd's JSON gateway dials its own member with the server certificate, which then needs clientAuth too.
   const gatewayCause = 'server-without-client-auth';
   const hasFailingGateway = hasFinding(context, gatewayCause, member) || faults.some(({ id }) => id === gatewayCause);
   const dialedNames = faults.flatMap(({ probe }) => probe.endpoint.name ?? []);
-  const clientCas = readCertificates(evidence.client?.ca, CLIENT);
-  const trusted = evidence.client?.ca ? clientCas : listCommonServerCas(evidence);
-  const accepted = [...listServerCas(clientCas, context), ...trusted];
+  const testedClientCas = readCertificates(evidence.client?.ca, CLIENT);
+  const trusted = evidence.client?.ca ? testedClientCas : listCommonServerCas(evidence);
+  const accepted = [...listServerCas(testedClientCas, context), ...trusted];
   const isExpiredWithoutKey = (ca: StoredCertificate) => isMoving(context, ca) && !isValid(ca, context.now);
   return {
     names: [...getClientUrls(evidence, member).map(({ host }) => host), ...dialedNames],
     usefulNames: urls.map(({ host }) => host),
     usages: hasFailingGateway ? ['serverAuth', 'clientAuth'] : ['serverAuth'],
-    verifiers: servers === undefined ? [] : [accepted.filter((ca) => !isExpiredWithoutKey(ca))],
-    authority: servers ?? authorities.clients,
+    verifiers: serverCa === undefined ? [] : [accepted.filter((ca) => !isExpiredWithoutKey(ca))],
+    authority: serverCa ?? clientCa,
   };
 }
 
@@ -122,12 +127,14 @@ function listServerCas(clientCas: readonly StoredCertificate[], context: Context
 
 function listPeerRequirements(change: MemberChange, context: Context): Requirements {
   const { evidence, authorities, changes } = context;
-  const { member, files, registration } = change;
+  // `registration` is the repair's change to the member list, if it makes one.
+  const { member, files: filesAfterRepair, registration } = change;
   const others = changes.filter((each) => each.member !== member);
   const verifiers = others.flatMap(({ trusts }) => (trusts.peer ? [trusts.peer] : []));
   const dialedNames = others.flatMap((other) => getPeerUrls(other.member, member)).map(({ host }) => host);
-  // Peers also check the connection's source address against the certificate. Their rejections apply only while the same file stays in use.
-  const keepsVerifiedCertificate = verifiers.length > 0 && files['peer-cert'] === member.files['peer-cert'];
+  // Peers also check the connection's source address against the certificate. Their rejections apply only while the
+  // same file stays in use.
+  const keepsVerifiedCertificate = verifiers.length > 0 && filesAfterRepair['peer-cert'] === member.files['peer-cert'];
   return {
     names: [
       ...dialedNames,
@@ -168,6 +175,7 @@ function listRegisteredHosts(member: MemberEvidence, cluster: Cluster): string[]
  */
 function listLoggedSources({ addresses, container }: MemberEvidence, { lines }: Evidence): string[] {
   // A container that is being stopped logs this about every peer, because it can no longer look up their names.
+  // `routes` is set for every container whose networks are known.
   if (container?.routes !== undefined) return [];
   const errors = lines.flatMap(({ side, error }) => (side === 'acceptor' ? error : []));
   return addresses.filter((address) =>

@@ -48,10 +48,11 @@ const encode = (content: string | Buffer = ''): string => Buffer.from(content).t
  * @throws WizardError if the connection fails
  */
 export async function runHostTask(transport: Transport, task: Task, options: HostTaskOptions): Promise<TaskResult> {
-  const { commands, reads = [], writes = [] } = task;
+  const { commands, reads: inputNames = [], writes: resultNames = [] } = task;
   const { folder, files, passphrase, signal } = options;
-  const inputs = unique(reads).flatMap((name) => (files.has(name) ? `${name} ${encode(files.get(name))}` : []));
-  const lines = [folder, encode(commands.join(' &&\n')), encode(passphrase), writes.join(' '), ...inputs, 'end\n'];
+  const inputs = unique(inputNames).flatMap((name) => (files.has(name) ? `${name} ${encode(files.get(name))}` : []));
+  // task.sh reads these lines in this order. Each of `inputs` is a work file that the commands read.
+  const lines = [folder, encode(commands.join(' &&\n')), encode(passphrase), resultNames.join(' '), ...inputs, 'end\n'];
   const label = t`run a repair step`;
   const running = transport.exec(BOOT, {
     input: scriptThenInput(fillScript(TASK, { RUNNING: PID_FILE }), Buffer.from(lines.join('\n'))),
@@ -60,6 +61,7 @@ export async function runHostTask(transport: Transport, task: Task, options: Hos
     label,
   });
   const { stdout, stderr } = await unlessAborted(running, signal);
+  // task.sh answers in the format of the facts script: `output`, a `file` for each result, and `end` with the status.
   const { records } = parseFactReport(stdout.toString());
   const end = records.find(({ key }) => key === 'end');
   if (end === undefined)
@@ -71,7 +73,7 @@ export async function runHostTask(transport: Transport, task: Task, options: Hos
   // Only the expected files are taken, so that a host cannot replace the files of another.
   for (const { key, fields, data } of records) {
     const [name = ''] = fields;
-    if (key === 'file' && writes.includes(name)) files.set(name, data);
+    if (key === 'file' && resultNames.includes(name)) files.set(name, data);
   }
   const output = records.find(({ key }) => key === 'output')?.data.toString() ?? '';
   const shown = unique(output.split('\n').map((line) => cleanLine(line.trim()))).filter(isWorthShowing);
