@@ -115,6 +115,7 @@ function renderField(
 function renderMatches({ completion }: TextState, cells: number): Line {
   if (completion === undefined) return line();
   const { names, index } = completion;
+  // `index` is the name in the field, or -1 if there is none yet. No more names than cells can fit.
   const next = [...names.slice(index + 1), ...names.slice(0, Math.max(0, index))].slice(0, Math.max(1, cells));
   return cut(line(dim(`   ${names.length === 0 ? t`no matching files` : next.join('  ')}`)), cells);
 }

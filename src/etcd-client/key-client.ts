@@ -2,6 +2,8 @@
  * The calls of etcd's gRPC API for keys and leases; ./endpoint.ts adds those for the cluster. The numbers in requests
  * and answers are the field numbers of api/etcdserverpb/rpc.proto. In a RangeRequest: 1 key, 2 range_end, 3 limit,
  * 7 serializable, 8 keys_only, 9 count_only. In its answer: 1 header, 2 kvs, 3 more, 4 count.
+ * In the header: 3 revision. In each KeyValue of kvs: 1 key, 3 mod_revision, 4 version, 5 value, 6 lease.
+ * In a PutRequest: 1 key, 2 value, 3 lease.
  */
 
 import { t } from '../base/language.ts';
@@ -54,13 +56,15 @@ const BRANCHES = 32;
 
 /**
  * Builds a TxnRequest with a nested transaction for each key, so that each write succeeds or fails on its own.
+ * In a TxnRequest: 1 compare, 2 success. In a Compare: 1 result, 2 target, 3 key, 6 mod_revision. In a TxnResponse:
+ * 2 succeeded, 3 responses. An operation and its response have a put as field 2, and a nested transaction as field 4.
  * @returns the request, and a function that reads from its TxnResponse which keys were written
  */
 function buildTransaction(writes: readonly Replacement[]): { request: Fields; read(answer: Message): boolean[] } {
   const [only] = writes;
   if (only && writes.length === 1) {
     const { key, value, lease, revision } = only;
-    // The comparison is: mod_revision (target 2) equals (result 0) `revision`.
+    // Compares the key's mod_revision with `revision`: the result 0 means EQUAL, and the target 2 means MOD.
     const compare = encodeMessage({ 1: 0n, 2: 2n, 3: key, 6: BigInt(revision) });
     const put = encodeMessage({ 2: encodeMessage({ 1: key, 2: value, 3: BigInt(lease) }) });
     return { request: { 1: compare, 2: put }, read: (answer) => [answer.number(2) === 1] };
@@ -70,7 +74,7 @@ function buildTransaction(writes: readonly Replacement[]): { request: Fields; re
     buildTransaction(writes.slice(index * writesPerBranch, (index + 1) * writesPerBranch)),
   );
   return {
-    // Without a comparison, the `success` operations (2) always run. Each is a nested transaction (4).
+    // Without a comparison, the `success` operations always run.
     request: { 2: branches.map(({ request }) => encodeMessage({ 4: encodeMessage(request) })) },
     read(answer) {
       const answers = answer.messages(3);

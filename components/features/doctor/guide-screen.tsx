@@ -47,6 +47,7 @@ export function showStep(host: GuideHost, step: GuideStep, back: () => void, exi
     const { skipped, ...work } = step;
     showStep(host, work, () => showStep(host, skipped, back));
   } else if (step.kind === 'work') {
+    // `withUser` repeats the work as another SSH user, on the hosts that are not among the `connected` ones.
     const { withUser } = step;
     const fail = (error: unknown) => {
       const { code, message, why = '' } = asWizardError(error);
@@ -77,6 +78,7 @@ export function showStep(host: GuideHost, step: GuideStep, back: () => void, exi
       const ask = (problem?: string) => showStep(host, { ...step, initial: text, problem }, back);
       showStep(host, step.next(text.trim()), () => ask(), { askAgain: ask });
     };
+    // `isSuggestion`: a paste replaces the initial text, instead of continuing it.
     show(<DoctorPaste {...step} isSuggestion title={step.question} verb={t`next`} onSubmit={answer} onBack={back} />);
   } else if (step.kind === 'choice') {
     const ask = (initial: number) =>
@@ -92,8 +94,11 @@ export function showStep(host: GuideHost, step: GuideStep, back: () => void, exi
     const returnHere = () => showStep(host, step, back);
     const actions = step.actions.map((action) => ({
       ...action,
+      // If the action's result replaces this report, going back from the result skips the report.
       run: () => showStep(host, action.next(), action.replaces ? back : returnHere, { retreat: returnHere }),
     }));
+    // `isFinal` marks the result of a test: its questions are answered, so going back leaves the guide.
+    // `before` is the report from before a fix, or of the previous check.
     const { report, before, isFinal } = step;
     show(
       <DoctorReportScreen

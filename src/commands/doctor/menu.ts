@@ -107,6 +107,7 @@ function buildPasteEntry(tools: MenuTools): Pick<PlainMenuEntry, 'run' | 'menu'>
       const pasted = await read();
       return pasted && showAnswer(doctor, pasted, memory);
     });
+  // For piped answers, `run` reads the text and fills `entries`. The menu opens after it.
   let entries: PlainMenuEntry[] = [];
   return {
     async run() {

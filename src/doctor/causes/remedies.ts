@@ -98,7 +98,7 @@ export const STOPPED_REMEDIES: Cause['remedies'] = {
   },
   'static-pod': {
     instructions: t`On that host, check the end of the etcd container’s log to find out why it is not running.`,
-    commands: [({ all }) => all, ({ log }) => log()],
+    commands: [({ all: listEtcdServices }) => listEtcdServices, ({ log }) => log()],
   },
 };
 

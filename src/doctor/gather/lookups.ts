@@ -59,6 +59,7 @@ export function buildFollowUpQuestions(
 ): Partial<FactQuestions> | undefined {
   const { names, addresses } = listHosts(members);
   const certificateNames = members.flatMap(({ files }) => files['peer-cert']?.certificates[0]?.dnsNames ?? []);
+  // The addresses that members dial from, which are the ones that their peers look up in reverse.
   const sources = members.flatMap((member) => Object.values(member.facts?.sources ?? {}));
   const newQuestions = {
     names: unique([...names, ...certificateNames.filter((name) => !name.includes('*'))]).filter(

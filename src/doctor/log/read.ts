@@ -35,11 +35,13 @@ export function parseLine(
     .trim()
     .replace(/(?:`+|\*\*)$/, '');
   if (raw === '') return undefined;
+  // `prefix` has what the line's prefixes tell (host, program, time), and in `rest` the line without them.
   const prefix = unwrapJson(stripPrefixes(raw));
   const verbatim = parseFormat(prefix.rest);
   // etcd's own lines have a level, are English and have no typos. Only other lines may be retyped or localized.
-  const english = verbatim.level === undefined ? translateSystemErrors(verbatim.message) : verbatim.message;
-  const message = verbatim.level === undefined ? correctTypos(english) : english;
+  const mayBeRetyped = verbatim.level === undefined;
+  const english = mayBeRetyped ? translateSystemErrors(verbatim.message) : verbatim.message;
+  const message = mayBeRetyped ? correctTypos(english) : english;
   const parsed = { ...verbatim, message };
   const { error: rejectionError, ...sender } = parseRejection(parsed.message);
   const fields: Record<string, string> = { ...sender, ...parsed.fields };
@@ -121,13 +123,14 @@ function guessProgram(message: string, fields: Record<string, string>): Program 
 }
 
 /**
- * The dialed address: it follows the phrases of Go and etcd, or has a port. Links to documentation, forums or packages
- * do not.
+ * Captures the dialed address. It has to follow a phrase such as "dial tcp" or "Get", or have a port, so that links to
+ * documentation, forums or packages do not match.
  */
 const DIALED_ADDRESS = anyOf([
   /\b(?:dial tcp (?:[\d.[\]:a-f]+->)?|lookup |cannot validate certificate for )([\w.[\]:-]+)/,
   /\b(?:Get|Post|Put|Head|GET|POST|PUT|HEAD) "?(https?:\/\/[\w.[\]:-]+)/,
   /(https?:\/\/(?:[\w.-]+|\[[\da-fA-F:.]+\]):\d+)/,
+  // A bare "pi1:2379" with one of etcd's ports, but not the address in "listen tcp …". 4001 and 7001 are etcd 2's.
   /(?<![\w.:/$%-]|\blisten tcp[46]? )(?!\d+:)((?:[\w.-]+|\[[\da-fA-F:.]+\]):(?:2379|2380|4001|7001))\b/,
 ]);
 
@@ -165,8 +168,9 @@ function detectConnection(line: LogLine): Partial<Pick<LogLine, 'side' | 'port' 
     fields['remote-peer-url'] ??
     fields.url ??
     fields.target
+      // Removes gRPC's prefix from a target such as "etcd-endpoints://0xc000123456/10.0.11.1:2379".
       ?.replace(/^(?:etcd-endpoints|endpoint|passthrough|dns):\/\/[^/]*\//, '')
-      // etcdctl 3.5 lists what it was given.
+      // etcdctl 3.5 lists all its endpoints, as "#initially=[A;B]". The first is taken.
       .replace(/^#initially=\[([^\];]*).*$/, '$1') ??
     fields.endpoint ??
     DIALED_ADDRESS.exec(line.raw)
@@ -183,6 +187,7 @@ function detectConnection(line: LogLine): Partial<Pick<LogLine, 'side' | 'port' 
 function parseTarget(target: string | undefined): Partial<Pick<LogLine, 'remote' | 'target'>> {
   if (target === undefined || target === '') return {};
   const bare = target.replace(/^https?:\/\//, '').replace(/\/.*$/, '');
+  // Without brackets, two colons mean an IPv6 address that has no port.
   const host = /^\[([^\]]+)\]/.exec(bare)?.[1] ?? (/:.*:/.test(bare) ? bare : bare.replace(/:\d*$/, ''));
   return { target, ...(host !== '' && { remote: host }) };
 }

@@ -5,11 +5,13 @@
 . ./package-alone.sh
 
 export DEBIAN_FRONTEND=noninteractive NEEDRESTART_MODE=l APT_LISTCHANGES_FRONTEND=none
-## Waits until an earlier run's script has ended. `waits` is the number of 3-second retries that are left.
+## Waits until an earlier run's script has ended. Descriptor 9 holds the lock until this one ends.
 exec 9</usr/bin/apt-get
 flock 9
+## The number of 3-second retries that are left.
 waits=100
 relay_locks() {
+  ## Keeps reading if the connection is gone, so that apt is not interrupted.
   trap '' PIPE
   while IFS= read -r line; do
     case $line in
@@ -20,7 +22,7 @@ relay_locks() {
   done
 }
 ## `result` is "(STATUS)", plus "locked" if a lock was taken. `listened` (package-alone.sh) prints a line, or fails if
-## the connection is gone.
+## the connection is gone: "@waiting" is printed only for that test. Descriptor 3 is the real standard output.
 patiently() {
   while :; do
     result=$({ { "$@" </dev/null 2>&1 3>&- 4>&-; printf '(%s)' $? >&4; } | relay_locks >&3; } 4>&1)

@@ -18,10 +18,12 @@ import { type ClusterView, type HostView, isRunning } from '../../plan/view.ts';
 
 /**
  * Moves the plan's actions into rounds, which run in ascending order (plan/rounds.ts). Round 1 is the default.
- * A new member starts between its addition and its promotion. Existing
- * members restart only after the last promotion, because the cluster may have no member to spare until then.
+ * A new member starts between its addition and its promotion. Existing members restart only after the last promotion,
+ * because the cluster may have no member to spare until then. So round 3 has the last promotion, the updates of the
+ * new members' configurations, and the postponed restarts.
  */
 export function arrangeJoins(cluster: ClusterView, joining: readonly HostView[], actions: Action[]): Action[] {
+  // A host that already votes and runs has finished joining in an earlier run.
   const newcomers = joining.filter((view) => !hasVote(cluster, view) || !isRunning(view));
   const firstStarts = actions.filter((action) => isStart(action) && newcomers.some(({ name }) => name === action.host));
   const restartedHosts = actions
@@ -83,6 +85,7 @@ function planFinalMemberList(cluster: ClusterView, view: HostView): Action[] {
   if (view.runtime.hasAgent) return [];
   const { input } = cluster;
   const clusterAfterJoins = { ...cluster, input: { ...input, allowed: { ...input.allowed, joining: undefined } } };
+  // The first of a member's files is its configuration.
   const [firstConfig] = renderMemberFiles(cluster, view).files;
   const [finalConfig] = renderMemberFiles(clusterAfterJoins, view).files;
   if (firstConfig === undefined || finalConfig === undefined || firstConfig.text === finalConfig.text) return [];

@@ -1,9 +1,9 @@
 ## Prints the rejected connections that etcd logs from now on, for `$1` seconds. If `$2` is `whole`, it prints every line, starting with
 ## the last 200. Input: the `journal`, `log` and `container` lines of doctor-files.ts.
-## Output: `ready<tab>COUNT` with the number of readable logs, then `line<tab>TEXT`.
+## Output: `ready<tab>COUNT` with the number of readable logs, then `line<tab>TEXT`, and a `tick` every second.
 ##
-## It polls instead of running `journalctl -f` or `tail -F`: under sudo no signal from the SSH session would reach those. This loop
-## writes every second, so it ends as soon as its output is closed.
+## It polls instead of running `journalctl -f` or `tail -F`: under sudo no signal from the SSH session would reach
+## those. Once its output is closed, the loop fails to write the next `tick`, and ends.
 . ./shell-helpers.sh
 . ./as-owner.sh
 
@@ -20,17 +20,21 @@ report() { sed -e '/^-- cursor: /d' -e "s/^/line$TAB/" >&4; }
 # Each poll_* reports what was logged after the position $at ("new" in the first round), and moves it. It fails for an unreadable log.
 poll_journal() {
   has journalctl || return 1
+  ## A journal's position is its cursor, or `empty` while it has shown no entry.
   case $at in new) since=--lines=$earlier ;; empty) since=--lines=$most ;; *) since=--after-cursor=$at ;; esac
   found=$(journalctl --no-pager -q -o cat --show-cursor -u "$name" "$since" 2>/dev/null | filter)
   ! is_reported || printf '%s\n' "$found" | report
+  ## A journal without entries in the first round is followed only for root: another account may just not see them.
   case $found in
     *'-- cursor: '*) at=${found##*-- cursor: } ;;
     *) [ "$at" != new ] || { at=empty; [ "$(id -u)" = 0 ]; } ;;
   esac
 }
 poll_file() {
+  ## A name with a wildcard means the newest file that matches.
   case $name in *'*'*) set +f; file=$(ls -1t -- $name 2>/dev/null | head -n 1); set -f ;; *) file=$name ;; esac
   # During a rotation the file is missing for a moment.
+  ## So a missing file counts as unreadable only in the first round.
   [ -f "$file" ] && [ -r "$file" ] && now=$(stat -L -c %i:%s "$file") || { [ "$at" != new ]; return; }
   if [ "$at" != new ]; then
     ## A file's position is `INODE:SIZE`. After a rotation or truncation, it is read from its start.
@@ -60,6 +64,7 @@ poll() {
   done
 }
 exec 4>&1
+## The first round: each line of the input gets the position `new`.
 logs=$(prefixed new | poll)
 say ready "$(printf '%s' "$logs" | grep -c .)"
 while [ -n "$logs" ] && [ "$left" -gt 0 ] && say tick ''; do

@@ -4,7 +4,8 @@
 ## So the kubelet is restarted with a closed port as its proxy, and again without it once etcd runs. Its containers keep running. A
 ## transient unit does both, so the second restart needs neither this script nor its connection. A reboot empties /run.
 ## unit: that transient unit. override: the path, without suffix, of its files: the drop-in (.conf), the proxy settings
-## (.env) and the script that undoes both (.sh). $argument and $limit come from common.sh.
+## (.env) and the script that undoes both (.sh). common.sh sets $argument, the --data-dir flag that identifies the
+## member's process, and $limit, the timeout in seconds. `kubelet_flag` prints a flag of the running kubelet.
 unit=etcd-wizard-offline-kubelet.service
 override=/run/systemd/system/kubelet.service.d/zz-etcd-wizard-offline
 is_offline=
@@ -15,6 +16,8 @@ can_go_offline() { ! grep -qsE 'server: "?https://(127\.|localhost|\[::1\])' "$(
 take_offline() {
   # An interrupted run may have left the unit running.
   systemctl stop "$unit" 2>/dev/null
+  ## The unit ends 5 seconds after a process with $argument appears, or at the timeout. ExecStopPost then brings the
+  ## kubelet back online.
   # An EnvironmentFile overrides the host's own proxy settings, wherever they are.
   # The way back is a script, because a reload of systemd 252 garbles the punctuation in a transient unit's commands.
   systemd-run --quiet --collect --unit "$unit" --description 'Kubelet without its API server, until etcd runs' \

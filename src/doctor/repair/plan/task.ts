@@ -20,8 +20,10 @@ export type Operation =
   | { kind: 'sign'; file: string; request: string; issuance: Issuance; key: CaKeyFile }
   | { kind: 'renew-ca'; file: string; ca: StoredCertificate; key: CaKeyFile }
   | { kind: 'verify'; file: string; anchor: string; chain: string[]; issuance: Issuance }
+  /** `modifiedAt`: the file's time at the diagnosis. The operation fails if the file has changed since. */
   | { kind: 'replace'; file: string; path: string; backup: string; modifiedAt: number | undefined }
   | { kind: 'create'; file: string; path: string; mode: number }
+  /** `rounds`: the edits of successive fixes, each based on the result of the one before. */
   | { kind: 'edit'; path: string; backup: string; rounds: FileEdits[] }
   | { kind: 'shell'; script: string }
   | ({ kind: 'restore' } & FileUndo)

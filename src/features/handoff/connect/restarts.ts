@@ -16,7 +16,10 @@ import { warnOfRestart } from './program.ts';
 
 export class Restarts {
   readonly #connections: ClientConnections;
-  /** A place is one such program on one host, and a reading is the result of measuring it. */
+  /**
+   * A place is a program that reads its CA file only at startup, on one host. A reading is the result of measuring it:
+   * `seen` has the CAs in its file, and whether the process is stopped or has started since the file got the newest.
+   */
   #readings: Reading[] = [];
   #unreached: ReaderPlace[] = [];
 
@@ -37,7 +40,8 @@ export class Restarts {
     const records = await readClientProcesses(state);
     const places = allPlaces.filter((place) => isAffected || isPending(findRecord(records, place)));
     // During a rotation, a new CA in a file is assumed to date from the file's last write.
-    const isRecent = (await state.cas.stored()) !== undefined;
+    const savedRotation = await state.cas.stored();
+    const isRecent = savedRotation !== undefined;
     await this.#connections.open(
       places.map(({ host }) => host),
       options.emit,
@@ -99,8 +103,10 @@ export class Restarts {
     const locksOut = beginsPhase && rotation?.phase !== 'trust';
     if (!locksOut) return [...findings, ...warnOfPending(otherReadings)];
 
+    // `waitsForClients` is off with --all-phases, and for a rotation that happens at once, as after a theft.
     const { waitsForClients, command } = options.operation;
     const why = t`This phase locks out a program that does not have the new CA.`;
+    // Here `title` is a whole sentence. `isCertain` is false if the host's clock is too far off to tell.
     for (const { title, hosts, commands, isCertain } of groupPending(otherReadings)) {
       const stopsPlan = waitsForClients && isCertain;
       const remedy = [t`Restart it on one host at a time:`, ...commands];
