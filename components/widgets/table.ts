@@ -24,21 +24,22 @@ export interface TableOptions {
 }
 
 const GAP = 2;
-const MIN_LAST_COLUMN_CELLS = 12;
+const MIN_LAST_COLUMN_WIDTH = 12;
 
 /** The last column uses the remaining space. */
-export function renderTable({ columns, rows, cells, indent = 3, lead }: TableOptions): Line[] {
-  const visibleColumns = selectColumns(columns, rows, cells - indent);
+export function renderTable({ columns, rows, cells: availableWidth, indent = 3, lead }: TableOptions): Line[] {
+  const visibleColumns = selectColumns(columns, rows, availableWidth - indent);
   const renderRow = (rowCells: readonly Cell[], prefix: Part, isHeading = false): Line => {
     let result = fitWidth(line(prefix), indent);
     visibleColumns.forEach(({ index, width: columnWidth, column }, position) => {
       const isLast = position === visibleColumns.length - 1;
       const cell = line(isHeading ? dim(column.title) : (rowCells[index] ?? ''));
+      const paddingSide = column.align === 'end' ? 'start' : 'end';
       result = line(
         result,
         isLast && column.align !== 'end'
-          ? cut(cell, Math.max(1, cells - width(result)))
-          : fitWidth(cell, columnWidth, column.align === 'end' ? 'start' : 'end'),
+          ? cut(cell, Math.max(1, availableWidth - width(result)))
+          : fitWidth(cell, columnWidth, paddingSide),
         !isLast && ' '.repeat(GAP),
       );
     });
@@ -55,7 +56,7 @@ export function renderTable({ columns, rows, cells, indent = 3, lead }: TableOpt
   return [...heading, ...rows.map((each, index) => renderRow(each, lead?.(index)))];
 }
 
-function selectColumns(columns: readonly Column[], rows: readonly (readonly Cell[])[], cells: number) {
+function selectColumns(columns: readonly Column[], rows: readonly (readonly Cell[])[], availableWidth: number) {
   const all = columns.map((column, index) => ({
     index,
     column,
@@ -70,15 +71,15 @@ function selectColumns(columns: readonly Column[], rows: readonly (readonly Cell
       column.drop === 0 || column.min !== undefined || rows.some((each) => width(line(each[index])) > 0),
   );
   // The table's last column may be cut, so it only needs a minimum width.
-  const getNeededCells = () => {
+  const getNeededWidth = () => {
     const widths = visibleColumns.map(({ index, column, width: cellWidth }) => {
       const isLast = index === columns.length - 1;
-      return isLast ? Math.min(cellWidth, Math.max(column.min ?? 0, MIN_LAST_COLUMN_CELLS)) : cellWidth;
+      return isLast ? Math.min(cellWidth, Math.max(column.min ?? 0, MIN_LAST_COLUMN_WIDTH)) : cellWidth;
     });
     const gaps = Math.max(0, visibleColumns.length - 1) * GAP;
     return widths.reduce((sum, each) => sum + each, gaps);
   };
-  while (getNeededCells() > cells && visibleColumns.length > 1) {
+  while (getNeededWidth() > availableWidth && visibleColumns.length > 1) {
     const highestDrop = Math.max(...visibleColumns.map(({ column }) => column.drop));
     if (highestDrop === 0) break;
     visibleColumns = visibleColumns.filter(({ column }) => column.drop !== highestDrop);

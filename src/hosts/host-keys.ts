@@ -29,7 +29,7 @@ import type { PromptQueue } from './prompter.ts';
 import { listsKey } from './revoked-keys.ts';
 import { formatEndpoint, formatSshCommand, type SshTarget } from './ssh-target.ts';
 
-/** A member's host, at the address where it was last seen. */
+/** A member's host, at the address where it was last seen. `target.host` is the member's name, not an address. */
 export interface KnownMember {
   target: SshTarget;
   /** The user says that the same host has a new address. */
@@ -72,8 +72,8 @@ export class HostKeys {
   }
 
   /**
-   * On another network, this computer may get a member's address.
-   * @returns commands that forget the keys recorded for the address; none unless they are another machine's
+   * For a member whose address this computer has, as may happen on another network.
+   * @returns commands that forget the keys recorded for the address; none if one of those keys is this computer's
    */
   async listForeignKeyRemovals(target: SshTarget): Promise<string[]> {
     const name = getName(target);
@@ -92,17 +92,18 @@ export class HostKeys {
    */
   async verify(target: SshTarget, key: Buffer): Promise<'known' | 'new'> {
     await assertNotRevoked(target, key);
-    const names = getName(target);
+    const knownHostsName = getName(target);
     const allEntries = await this.#readEntries(target);
-    const verdict = verifyHostKey(dropReplaced(allEntries, names), target.knownHostsHost, target.knownHostsPort, key);
-    if (verdict.state === 'known') return this.#findUnrecorded(names, key) ? 'new' : 'known';
+    const currentEntries = dropReplaced(allEntries, knownHostsName);
+    const verdict = verifyHostKey(currentEntries, target.knownHostsHost, target.knownHostsPort, key);
+    if (verdict.state === 'known') return this.#findUnrecorded(knownHostsName, key) ? 'new' : 'known';
     if (verdict.state === 'revoked')
       throw createRevokedError(target, key, `${verdict.entry.file}:${verdict.entry.line}`);
-    const entry = this.#createEntry(names, key);
-    if (await this.#recognize(target, key, verdict.state === 'changed')) {
+    const entry = this.#createEntry(knownHostsName, key);
+    if (await this.#recognizeMovedMember(target, key, verdict.state === 'changed')) {
       // The member has moved here, so its key replaces those of the host that had this address before.
       const otherEntries = allEntries.filter(
-        (each) => !each.marker && coversName(each.names, names) && !each.key.equals(key),
+        (each) => !each.marker && coversName(each.names, knownHostsName) && !each.key.equals(key),
       );
       if (otherEntries.length > 0) {
         entry.replaces = unique(otherEntries.map((each) => formatFingerprint(each.key)));
@@ -126,7 +127,7 @@ export class HostKeys {
    * @returns true if the member had this key at its former address
    * @throws WizardError if the key shows that this is another host
    */
-  async #recognize(target: SshTarget, key: Buffer, isChanged: boolean): Promise<boolean> {
+  async #recognizeMovedMember(target: SshTarget, key: Buffer, isChanged: boolean): Promise<boolean> {
     const member = this.#findMember(target);
     if (member === undefined) return false;
     const atFormerAddress = await this.#verifyMember(member.target, key);
@@ -140,6 +141,7 @@ export class HostKeys {
       const { state } = await this.#verifyMember(other.target, key);
       if (state === 'known') throw new OtherMemberError(target.host, target.hostname, other.target.host);
     }
+    // The member is said to have moved, but the host at the new address has another key than the member had.
     if (!isChanged && atFormerAddress.state === 'changed' && !this.#acceptNew)
       throw createStrangerError(target, member.target);
     return false;

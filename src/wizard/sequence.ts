@@ -6,6 +6,7 @@ import { addDefaults } from './defaults.ts';
 import { QUESTIONS, STEPS } from './questions.ts';
 import type { Answers, Question, QuestionId, WizardState, WizardStep } from './types.ts';
 
+/** Whether the question applies. One with a single choice is not asked, because `applyOnlyChoices` answers it. */
 export const isAsked = (question: Question | undefined, answers: Answers): boolean =>
   question?.when(answers) === true && (question.choices === undefined || question.choices(answers).length > 1);
 
@@ -46,14 +47,16 @@ export function listSequence(state: WizardState): Question[] {
 /** Whether the user still has to answer the question, as opposed to the guided wizard accepting its default. */
 export function needsUser(question: Question, { context, answers, answered, typed }: WizardState): boolean {
   if (question.kind === 'review' || answered.includes(question.id)) return false;
-  if (!context.isGuided || typed[question.id] !== undefined) return true;
+  const hasUnacceptedText = typed[question.id] !== undefined;
+  if (!context.isGuided || hasUnacceptedText) return true;
   // Every detail of an existing CA or of Vault needs a decision, except names that the wizard generates.
   const isCaDetail = question.step === 'authority' && question.id !== 'caSource';
   if (isCaDetail && !question.isGenerated?.(answers)) return true;
-  return question.validate(question.default(answers, context), answers, context) !== undefined;
+  const problemWithDefault = question.validate(question.default(answers, context), answers, context);
+  return problemWithDefault !== undefined;
 }
 
-/** What was not asked keeps its default. */
+/** In the guided wizard, answers every open question with its default. Otherwise it changes nothing. */
 export function acceptDefaults(state: WizardState): Pick<WizardState, 'answers' | 'answered'> {
   const { context, answers, answered } = state;
   if (!context.isGuided) return { answers, answered };

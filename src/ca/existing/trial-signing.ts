@@ -17,21 +17,25 @@ interface TrialOptions extends Omit<RuleInput, 'certFile'> {
 /**
  * Signs and verifies one certificate of each role, with all names that are to be issued for that role. P-256 keys are
  * fast, and the key type does not affect the result.
+ * @param options `due` are the certificates to be issued; `hosts` has the member that holds the CA's files, if any
  */
 export async function signTrialCertificates({
   ca,
   key,
   chain,
-  intermediate,
+  intermediate: usesIntermediate,
   due,
   hosts,
   now,
 }: TrialOptions): Promise<PreflightFinding[]> {
   const existingCa = { certificate: ca, key, chain: [...chain] };
   const trialFields = { commonName: 'trial', keyAlgorithm: 'ecdsa-p256', validityDays: 1 } as const;
-  const trialIntermediate = intermediate ? await createIntermediate(existingCa, { ...trialFields, now }) : undefined;
-  const anchor = trialIntermediate?.certificatePem ?? toCertificatePem(ca);
+  const trialIntermediate = usesIntermediate
+    ? await createIntermediate(existingCa, { ...trialFields, now })
+    : undefined;
+  const signingCaPem = trialIntermediate?.certificatePem ?? toCertificatePem(ca);
   const root = [ca, ...chain].findLast(({ info }) => info.selfSigned);
+  // Even if no certificate is due, one is signed to test the CA.
   const roles = due.length === 0 ? (['server'] as const) : new Set(due.map(({ role }) => role));
   for (const role of roles) {
     const specsOfRole = due.filter((spec) => spec.role === role);
@@ -42,7 +46,7 @@ export async function signTrialCertificates({
       { ...trialFields, id: 'trial', role, anchor: 'client', dnsNames, ipAddresses },
       now,
     );
-    const againstSigningCa = verifyForRole(role, { leaf, roots: anchor, now });
+    const againstSigningCa = verifyForRole(role, { leaf, roots: signingCaPem, now });
     if (!againstSigningCa.ok)
       return [
         stop('ca-refused', hosts, {

@@ -27,7 +27,7 @@ export async function openAppAt(io: CommandIo, start: StartAt): Promise<number> 
   }
   // A signal came before the sandbox's shell could run, so its health pane is still open.
   if (exitReport.aside?.run === 'sandbox') exitReport.aside.pane.source.close();
-  const { failed } = exitReport;
+  const { failed: sandboxStartFailure } = exitReport;
   const isStoppingSandbox = services.isStopping();
   if (isStoppingSandbox) io.err(t`Stopping the members on this computer…`);
   await services.waitForCleanup();
@@ -37,7 +37,7 @@ export async function openAppAt(io: CommandIo, start: StartAt): Promise<number> 
     else
       for (const line of (await import('../../frontends/text.ts')).formatError(asWizardError(each.error))) io.out(line);
   }
-  if (failed !== undefined) throw failed.error;
+  if (sandboxStartFailure !== undefined) throw sandboxStartFailure.error;
   if (io.signal.aborted) return EXIT.interrupted;
   // Only `new` exits with the code of its run. Otherwise the app is a session of many tasks.
   return start.start === 'new' ? messages.getExitCode() : EXIT.ok;
@@ -60,7 +60,8 @@ async function runAside(
   };
   if (aside.run === 'sandbox') {
     let message: string | undefined;
-    await aside.pane.source.tried?.openShell().catch((thrown: unknown) => {
+    const { tried: sandbox } = aside.pane.source;
+    await sandbox?.openShell().catch((thrown: unknown) => {
       const error = asWizardError(thrown);
       message = [error.message, ...error.next].join(' ');
     });

@@ -32,7 +32,9 @@ export const listStartWarnings = (evidence: Evidence, member: MemberEvidence): S
 export function checkNextStart(evidence: Evidence, member: MemberEvidence): StartProblem[] {
   const { nextStart, process, sample } = member;
   if (nextStart === undefined) return [];
-  const { next, copies = [], running } = nextStart;
+  // `next` is how the service would start etcd now, and `running` how the present process was started. The kubelet may
+  // start any other manifest of the same pod instead.
+  const { next, copies: otherManifests = [], running } = nextStart;
   const version = process?.version ?? sample?.version;
   const isRunning = process !== undefined;
   const runningVersions = isRunning ? [] : evidence.members.map((each) => ({ version: each.process?.version }));
@@ -43,7 +45,7 @@ export function checkNextStart(evidence: Evidence, member: MemberEvidence): Star
     data: describeData(evidence, member),
     isAlone: isAlone(evidence),
   };
-  return sortProblems([next, ...copies].flatMap((each) => findStartProblems(each, expectations)));
+  return sortProblems([next, ...otherManifests].flatMap((each) => findStartProblems(each, expectations)));
 }
 
 /**
@@ -113,6 +115,7 @@ export function describeData(evidence: Evidence, member: MemberEvidence): Expect
   const { dataDir } = member;
   if (dataDir === undefined) return undefined;
   const { path, hasWal, isNotInUse } = dataDir;
+  // A disk is missing. That does not count here if etcd is running on data in the folder where the disk belongs.
   if (findMissingDisks(member)?.isInUse === false) return { state: 'unmounted', path };
   // A member publishes its client URLs once it has joined.
   const hasJoined = (findListed(getMemberList(evidence), member)?.clientUrls.length ?? 0) > 0;
@@ -149,7 +152,10 @@ function observeSettings(evidence: Evidence, member: MemberEvidence): ExpectedSt
   return { settings, isPartial: true };
 }
 
-/** The data directory of a stopped member, as its log names it. */
+/**
+ * The data directory of a stopped member, as its log names it at the last start with existing data. A relative path, or
+ * one inside a container, is left out, because it cannot be compared with a path on the host.
+ */
 function readLastStart({ lines }: Evidence, { name, container }: MemberEvidence): ExpectedStart[] {
   const start = lines.findLast(({ host, fields }) => host === name && fields['member-initialized'] === 'true');
   const path = start?.fields['data-dir'];

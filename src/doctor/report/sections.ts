@@ -44,9 +44,9 @@ export type ReportSection =
       item?: string;
       /** Background information, which is shown less prominently. */
       quiet?: boolean;
-      /** See `quoted`. */
+      /** Shown as it is: "etcd-wizard" in it is not replaced by the name under which the user runs this program. */
       isQuoted?: true;
-      /** See `verbatim`. */
+      /** Counts as one line toward the length of the short answer, as a command does. */
       isOneLine?: true;
       emphasis?: Emphasis;
     }
@@ -77,7 +77,7 @@ export const text = (content: string, label?: string, quiet = false): TextSectio
 });
 /** Text from a host or a paste, which is shown as it is. */
 export const quoted = (content: string): TextSection => ({ ...text(content), isQuoted: true });
-/** Names a setting or a path, which a line break would spoil. Like a command, it counts as one line. */
+/** Names a setting or a path, which a line break would spoil. */
 export const verbatim = (content: string, label?: string): TextSection => ({
   ...text(content, label),
   isQuoted: true,

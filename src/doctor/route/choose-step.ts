@@ -64,7 +64,9 @@ function followMembers({ members, ownProfile, hadPlan, hasError }: MembersResult
   if (ownProfile !== undefined) return { kind: 'check-profile', profile: ownProfile };
   // A member's fault need not be the one that the user came with.
   if (hadPlan) return hasError ? { kind: 'offer-client' } : { kind: 'stay' };
-  return { kind: members === undefined ? 'offer-client' : 'ask-client' };
+  // If the check has ended without a fault on the members, a client is the next suspect.
+  const isFaultyOrIncomplete = members === undefined;
+  return { kind: isFaultyOrIncomplete ? 'offer-client' : 'ask-client' };
 }
 
 function followClient(result: ClientResult): AfterClient {
@@ -76,6 +78,7 @@ function followClient(result: ClientResult): AfterClient {
   if (profile !== undefined) return { kind: 'check-profile', profile };
   if (fault === 'own-settings') return checkClientHost;
   if (allowedLogins.length > 0) return { kind: 'check-hosts', logins: allowedLogins, needsConsent: false };
+  // The client's host is also a member's, and the user has already named it.
   if (memberLogins.includes(login)) return checkClientHost;
   if (memberLogins.length === 0) return { kind: 'stay' };
   return { kind: 'check-hosts', logins: memberLogins, needsConsent: true };

@@ -28,12 +28,13 @@ export const getNetwork = (address: string): string => address.replace(/\.\d+$/,
 /** From the best address to the worst. `secondary`: the list marks another address as the host's main one. */
 const RANK = { private: 0, public: 1, wirelessOrVpn: 2, ipv6: 3, container: 4, secondary: 5, secondaryContainer: 6 };
 
-function rank({ address, label, isSecondary }: ListedAddress): number {
-  const isContainer = label === undefined ? CONTAINER_ADDRESS.test(address) : isContainerInterface(label);
+function rank({ address, label: interfaceName, isSecondary }: ListedAddress): number {
+  const isContainer =
+    interfaceName === undefined ? CONTAINER_ADDRESS.test(address) : isContainerInterface(interfaceName);
   if (isContainer) return isSecondary ? RANK.secondaryContainer : RANK.container;
   if (isSecondary) return RANK.secondary;
   if (!isIPv4(address)) return RANK.ipv6;
-  if (WIRELESS_OR_VPN.test(label ?? '')) return RANK.wirelessOrVpn;
+  if (WIRELESS_OR_VPN.test(interfaceName ?? '')) return RANK.wirelessOrVpn;
   return PRIVATE.test(address) ? RANK.private : RANK.public;
 }
 
@@ -52,6 +53,7 @@ export function rankAddresses(
     const exclusiveAddresses = all.filter(
       ({ address }) => validateAddress(address) === undefined && hostCounts.get(address) === 1,
     );
+    // If that leaves no address, or only secondary ones, the host keeps just the first address that the list gives.
     const usable = exclusiveAddresses.some(({ isSecondary }) => !isSecondary) ? exclusiveAddresses : all.slice(0, 1);
     return usable.toSorted((a, b) => rank(a) - rank(b));
   });

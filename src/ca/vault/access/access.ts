@@ -55,6 +55,11 @@ export class VaultAccess implements CaAccessControl {
     this.#loginTests = new LoginTests(options, vault);
   }
 
+  /**
+   * @param due the certificates to be issued
+   * @param renewing the hosts that renew their own certificates, and so need a login installed
+   * @returns also `withoutLogin`: those of these hosts whose secret this run neither has nor creates
+   */
   async plan(due: readonly LeafSpec[], renewing: readonly string[]): Promise<AccessPlan> {
     const assignments = due.map((leaf) => assignRole(this.#vault, leaf));
     // The hosts that still need a working login.
@@ -120,7 +125,7 @@ export class VaultAccess implements CaAccessControl {
     return undefined;
   }
 
-  /** Whether the secret comes from a flag or the environment, rather than from the cluster's state folder. */
+  /** Whether the secret comes from a flag or the environment, rather than from the cluster's state folder (`saved`). */
   #isSecretFromUser = ({ variable }: VaultIdentity): boolean =>
     variable !== undefined && !this.#options.vault?.saved?.includes(variable);
 
@@ -158,6 +163,7 @@ export class VaultAccess implements CaAccessControl {
     try {
       return this.#provider.getSubstitute(identity) ?? (await this.logins.open(identity));
     } catch (thrown) {
+      // Advice is added only if the secret's prompt had no terminal, and the plan wanted to ask for an admin token.
       if (!this.#provider.wantsAdmin || !isUnansweredPrompt(thrown)) throw thrown;
       throw thrown.extend({ next: [...thrown.next, ...this.#adviseOnSecret()] });
     }

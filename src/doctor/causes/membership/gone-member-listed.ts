@@ -45,6 +45,7 @@ const detectGoneOpenShiftNode: Check = inPastedText((evidence) => {
   const { up, total, node = '' } = DEGRADED.exec(degraded[0]?.raw ?? '')?.groups ?? {};
   const quote = listSentences(evidence).find((each) => !DEGRADED.test(each) && HOST_GONE.test(each));
   if (degraded.length === 0 || quote === undefined) return [];
+  // Without a quorum, no member can be removed.
   if (Number(up) < getQuorum(Number(total))) return [];
   return {
     title: t`etcd still lists {node}, whose host is gone`,

@@ -65,6 +65,7 @@ function detectFailedNames(evidence: Evidence): Observation[] {
       members.some((to) => to !== asker && getPeerUrls(asker, to).some(({ host }) => host === name))
     );
   };
+  // A host also looks up names that it never dials, so a failed lookup counts only for the name of one of its peers.
   const failedLookups = lookups.flatMap(({ from, name, addresses, failed }) =>
     addresses.length > 0 || !isPeerName(from, name) ? [] : { from, name, why: failed ?? t`no address` },
   );
@@ -83,7 +84,10 @@ function detectFailedNames(evidence: Evidence): Observation[] {
     });
 }
 
-/** A failed lookup of a name without a dot, as is usual for containers. */
+/**
+ * A failed lookup of a name without a dot, as is usual for containers: "lookup etcd1 on 10.0.0.1:53: no such host" or
+ * "Could not resolve host: etcd1".
+ */
 const SHORT_NAME_NOT_FOUND =
   /\b(?:lookup |resolve (?:host(?:name)? )?['"]?|resolve host: |lookup address )(?!localhost\b)(?<name>[a-z][\w-]{0,62})(?=['":, ]|$)(?![.\w]*\.\w).{0,80}(?:no such host|server misbehaving|not known|not found|temporary failure|$)/i;
 const DEFAULT_NETWORK = /\b(?:docker|podman) run\b|(?<![\d.])172\.17\.0\.\d/;
@@ -142,6 +146,7 @@ export const nameUnknown: Cause = {
       ],
     },
     {
+      // The short name of a StatefulSet's pod, such as etcd-0.
       match: /lookup (?<name>[a-z][a-z\d-]{0,60}-\d+) on \S{1,60}: (?:no such host|server misbehaving)/,
       certainty: 'proved',
       when: (_line, _match, lines) => isInPod(lines),
@@ -165,16 +170,19 @@ export const nameUnknown: Cause = {
       ],
     },
     UNKNOWN_SERVICE,
+    // Errors of nslookup and host. Group names must differ, but name2, name3 and so on fill {name}, too.
     { match: /server can't find (?<name>[\w.-]{1,253}): NXDOMAIN|\bHost (?<name2>[\w.-]{1,253}) not found: 3/ },
     {
       match: FAILED_LOOKUP,
       on: 'text',
       certainty: 'proved',
       summary: t`HOST cannot resolve $1.`,
+      // A mistyped IP address is looked up as a name, too, but DNS is not at fault.
       when: (line, match) => !isCertificateCheck(line) && !isMistyped(match),
     },
     {
       match: anyOf([
+        // Names that begin with "_" are SRV records, and are left out.
         /lookup (?<name>(?!_)[\w.-]{1,253})(?: on \S{1,60}?)?: (?:read udp|dial udp|server misbehaving|i\/o timeout|cannot unmarshal DNS|no answer from|lame referral|device or resource busy|context deadline|[^"]{0,80}connection refused)/,
         /(?:Temporary failure in name resolution|SERVFAIL|EAI_AGAIN)/,
       ]),
@@ -213,6 +221,7 @@ export const nameUnknown: Cause = {
         /could not resolve host (?<name>[\w.:-]{1,253})/,
       ]),
       on: 'text',
+      // Those errors mean a failing DNS server, which an earlier pattern reports.
       when: ({ raw }) => !/i\/o timeout|server misbehaving/.test(raw),
     },
   ],

@@ -27,7 +27,7 @@ const detectToolMessage: Check = ({ lines, printed = [] }) => {
     printed.some(({ memberList }) => memberList !== undefined);
   const explainedLines = new Set<LogLine>();
   return MESSAGES.filter(({ isVague }) => isVague !== true || !hasBetterEvidence).flatMap(
-    ({ match, when, title, instructions, commands, followedBy }): Observation | [] => {
+    ({ match, when, title, instructions, commands, followedBy: consequences }): Observation | [] => {
       const found = lines.flatMap((line) => {
         const result = explainedLines.has(line) ? null : match.exec(line.raw);
         return result === null || when?.(line, result, lines) === false ? [] : { line, values: getNamedGroups(result) };
@@ -47,7 +47,7 @@ const detectToolMessage: Check = ({ lines, printed = [] }) => {
         values,
         lines: [
           ...matchingLines,
-          ...lines.filter((line) => !matchingLines.includes(line) && followedBy?.test(line.raw) === true),
+          ...lines.filter((line) => !matchingLines.includes(line) && consequences?.test(line.raw) === true),
         ],
       };
     },
@@ -69,6 +69,7 @@ const detectRancherLeftovers: Check = ({ lines }) => {
   const failed = lines.filter(({ raw }) => NOT_HEALTHY.test(raw));
   const refused = lines.filter(({ raw }) => CERTIFICATE_ALERT.test(raw));
   const mentions = lines.filter(({ raw }) => WAS_USED.test(raw));
+  // If etcd's own log has a certificate error or a fatal one, that is better evidence than these signs.
   const hasReason = lines.some(({ isOwn, error, level }) => isOwn && (/x509/.test(error) || level === 'fatal'));
   const [first] = failed;
   if (first === undefined || hasReason || (refused.length === 0 && mentions.length === 0)) return [];
@@ -118,6 +119,7 @@ const detectFailedTask: Check = ({ lines, printed = [] }) => {
       instructions: t`The earlier task that installs etcd or writes its unit was skipped, or created a unit with a different name. Compare the name in the playbook with the units on the host; reload systemd after adding a unit file (daemon_reload: true).`,
       commands: ['ssh {host} "systemctl list-unit-files | grep -i etcd; type -a etcd"'],
     };
+  // `isWaiting`: etcd was started, but was not ready in time.
   const isWaiting = failed.every((each) => each.isWaiting);
   const [first = ''] = hosts;
   return {

@@ -45,7 +45,10 @@ function listPlaces(source: Source): Place[] | undefined {
   return places;
 }
 
-/** The paths of the places that belong to the connection for which the edit is meant. */
+/**
+ * The paths that belong to the connections for which the edit is meant (`own`): a connection's whole container, or else
+ * the keys of its settings in its map.
+ */
 function listOwnPaths(source: Source, places: readonly Place[], own: readonly ConnectionSettings[]): string[] {
   return own.flatMap(({ section, rules }) => {
     const container = listContainers(source).find((each) => each.container === section.container);
@@ -61,10 +64,15 @@ function listSharedChanges(places: readonly Place[], others: readonly Place[]): 
   const changed = places.filter(
     ({ path, node }) => node.kind === 'scalar' && values.get(path) !== node.values[0]?.text,
   );
-  return [...groupBy(changed, ({ node }) => node.at).values()].filter((group) => group.length > 1);
+  const byValueOffset = groupBy(changed, ({ node }) => node.at);
+  return [...byValueOffset.values()].filter((group) => group.length > 1);
 }
 
-/** @param before the file before the edits, and `after` the same file after them */
+/**
+ * Lists the places whose value the edits change, if they share that value through an anchor.
+ * @param before the file before the edits, and `after` the same file after them
+ * @param own the connections for which the edits are meant
+ */
 export function listAnchorUsers(before: Source, after: Source, own: readonly ConnectionSettings[]): Affected[] {
   // A file without an alias (`*name`) shares nothing.
   if (!/[\s[{,]\*[\w-]/.test(getOwnText(before))) return [];
@@ -72,6 +80,7 @@ export function listAnchorUsers(before: Source, after: Source, own: readonly Con
   if (old === undefined || edited === undefined)
     return [{ id: 'aliases', isOwn: false, warning: describeUnknownUsers() }];
   const ownPaths = listOwnPaths(before, old, own);
+  // Both directions are compared, because a removed value is only in the old file, and an added one only in the new.
   return [...listSharedChanges(old, edited), ...listSharedChanges(edited, old)].flatMap((group) => {
     // An unknown program has no known paths, so the place where the value is written counts as its own.
     const written = ownPaths.length === 0 ? group.find(({ node }) => !node.alias && !node.isMerged) : undefined;

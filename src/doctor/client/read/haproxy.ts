@@ -8,7 +8,13 @@ import { describeUnknownUsers, unseen } from './notes.ts';
 import { describePassThrough, toSchemeField } from './proxy-fields.ts';
 import { type Field, type Format, findField, findText, type Rules, type Section, type SettingPair } from './source.ts';
 
+/** The keywords that begin a section. */
 const HAPROXY_SECTION = /^(?:global|defaults|frontend|backend|listen|resolvers|peers|userlist|ring|mailers)$/;
+/** HOST:PORT, a bare IPv4 address, or an environment variable such as $ETCD_1. */
+const SERVER_ADDRESS = /^[^=]+:\d+$|^[\d.]+$|^\$/;
+/** These limits bound the work on a huge file, since every server repeats what it inherits. */
+const MAX_DEFAULTS_LINES = 200;
+const MAX_INHERITED = 50;
 
 /**
  * The options of a `server` or `default-server` line as fields.
@@ -21,6 +27,7 @@ function readServerOptions(line: ConfigDirective, bases: Record<string, string |
     const field = { key, name: key, start: word.start, end: word.end, values: [word] };
     // A server line starts with a name and an address.
     if (index < (line.key === 'server' ? 2 : 0)) return [];
+    // `ssl` and `no-ssl` become the field `scheme`, with the value https or http.
     if (/^(?:no-)?ssl$/.test(key)) return toSchemeField(field, word, key === 'ssl', ['no-ssl', 'ssl']);
     if (key === 'check-ssl') return field;
     if (next === undefined || !/^(?:ca-file|crt|verify|verifyhost|sni|check-sni|alpn|proto|port)$/.test(key)) return [];
@@ -30,6 +37,7 @@ function readServerOptions(line: ConfigDirective, bases: Record<string, string |
       return name
         ? { ...field, end: next.end, values: [{ ...next, text: name, write: (text) => `str(${text})` }] }
         : [];
+    // `ca-file @system-ca` names no file but the system's CAs, so it gets a key of its own (see proxies.ts).
     if (next.text === '@system-ca') return { ...field, key: '@system-ca' };
     const base = next.text.startsWith('/') ? undefined : bases[key];
     return {
@@ -46,37 +54,47 @@ function formatOption([key, value]: SettingPair): string {
   return `${key.replace('sni', 'verifyhost')} ${writeWord(value).replaceAll('$', '\\$')}`;
 }
 
-/** @param path that of the health check, if there is one */
+/**
+ * Guesses the request with which to test a server; `{}` keeps the default, an HTTP request for /version.
+ * @param path that of the health check, if there is one
+ */
 function guessHaproxyApi(options: Field[], path: string | undefined): Partial<Rules> {
   if (path !== undefined) return path.startsWith('/v3') ? {} : { path };
   return findText({ fields: options }, ['proto', 'alpn']) === 'h2' ? { api: 'grpc' } : {};
 }
 
+/**
+ * @param options the server's inherited options, followed by its own
+ * @param proxy the server's `backend` or `listen` section: its lines about mode and health checks, and whether HAProxy
+ *   decrypts the connections that lead to it (`endsTls`)
+ */
 function readHaproxyServer(
   server: ConfigDirective,
   options: Field[],
   proxy: { lines: ConfigDirective[]; endsTls: boolean },
 ): Section | [] {
   const address = server.values[1];
-  // nginx has `server` lines, too, but without a name.
-  if (address === undefined || !/^[^=]+:\d+$|^[\d.]+$|^\$/.test(address.text)) return [];
+  // nginx has `server` lines, too, but without a name, so their second word is no address.
+  if (address === undefined || !SERVER_ADDRESS.test(address.text)) return [];
   const section = { fields: options };
   const check = proxy.lines.findLast((line) =>
     /^(?:option httpchk|http-check send)/.test([line.key, ...getArguments(line)].join(' ')),
   );
+  // The option `port` sends the health check to another port.
   const checksThisPort = check !== undefined && findField(section, ['port']) === undefined;
   const checkSsl = findText(section, ['scheme']) === 'https' ? undefined : findField(section, ['check-ssl']);
   const isHttp = findText({ fields: proxy.lines }, ['mode']) === 'http';
   // In TCP mode only the health check may be a client of etcd.
   const checkScheme =
     checkSsl && !isHttp ? [toSchemeField(checkSsl, checkSsl, true, ['no-check-ssl', 'check-ssl'])] : [];
-  // Otherwise HAProxy only passes the TCP connection through, and there is nothing to check.
+  // Unless HAProxy is a client itself, it only passes the TCP connection through, and there is nothing to test.
   const isClient =
     isHttp || proxy.endsTls || checksThisPort || checkScheme.length > 0 || findText(section, ['scheme']) === 'https';
   const checkPath = getArguments(check).find((word) => word.startsWith('/'));
   const rules = guessHaproxyApi(options, checksThisPort ? checkPath?.split('?')[0] : undefined);
   const [sni, checkedName] = [findText(section, ['sni']), findField(section, ['check-sni', 'verifyhost'])];
   const hasChecks = getArguments(server).includes('check') || check !== undefined;
+  // The doctor tests only the name in `sni`, so it adds a note if health checks use another one.
   const hasTwoNames = hasChecks && sni && checkedName && checkedName.values[0]?.text !== sni;
   return {
     start: server.start,
@@ -119,12 +137,12 @@ export const haproxyConfig: Format = (source) => {
   );
   let defaults: ConfigDirective[] = [];
   return proxies.flatMap(({ head, lines: ownLines }) => {
-    if (head?.key === 'defaults') defaults = ownLines.slice(0, 200);
+    if (head?.key === 'defaults') defaults = ownLines.slice(0, MAX_DEFAULTS_LINES);
     if (head !== undefined && !/^(?:backend|listen)$/.test(head.key)) return [];
     const [name] = getArguments(head);
     const lines = [...defaults, ...ownLines];
     const proxy = {
-      lines: lines.filter(({ key }) => /^(?:mode|option|http-check)$/.test(key)).slice(-50),
+      lines: lines.filter(({ key }) => /^(?:mode|option|http-check)$/.test(key)).slice(-MAX_INHERITED),
       endsTls: bindsTls(ownLines) || backendsBehindTls.has(name),
     };
     const hasTemplate = ownLines.some(({ key }) => key === 'server-template');
@@ -134,19 +152,20 @@ export const haproxyConfig: Format = (source) => {
     let shared: Field[] = [];
     return lines.flatMap((line) => {
       if (line.key === 'default-server') {
-        // An SNI cannot be overridden for one server: a new name goes into verifyhost, which applies only without an
-        // SNI.
+        // `isInherited` lets an edit override the option on one server's line. An SNI cannot be overridden that way: a
+        // new name would go into verifyhost, which applies only without an SNI.
         const options = readServerOptions(line, bases).map((field) => ({
           ...field,
           isInherited: !field.key.endsWith('sni'),
         }));
-        inherited = [...inherited, ...options].slice(-50);
-        if (hasTemplate || defaults.includes(line)) shared = [...shared, ...options].slice(-50);
+        inherited = [...inherited, ...options].slice(-MAX_INHERITED);
+        if (hasTemplate || defaults.includes(line)) shared = [...shared, ...options].slice(-MAX_INHERITED);
       }
       const section =
         line.key === 'server' ? readHaproxyServer(line, [...inherited, ...readServerOptions(line, bases)], proxy) : [];
       return [section].flat().map((each) => ({
         ...each,
+        // Only the array's identity matters: servers of one section become one connection if their TLS settings match.
         group: ownLines,
         shared: { fields: shared, warning: describeUnknownUsers() },
         label: name ?? '',

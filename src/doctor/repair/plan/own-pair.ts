@@ -13,6 +13,10 @@ import { type Cluster, canOverwrite, listHostFiles, type MemberChange, type Port
 import { isForeignFile } from './ownership.ts';
 import { areOnOneHost } from './shared-files.ts';
 
+/**
+ * Whether the file may be overwritten. A CA's file may not, nor one that etcd cannot read and needs its own copy of.
+ * @param roles what the new certificate is for; a file that also has another role has to stay
+ */
 export function canReplaceCertificate(change: MemberChange, file: FileEvidence, roles: readonly FileRole[]): boolean {
   const isCaFile = file.certificates.length > 0 && file.certificates.every(({ isCa }) => isCa);
   return !isCaFile && !needsCopy(change.member, file) && canOverwrite(change, file, roles);
@@ -20,17 +24,20 @@ export function canReplaceCertificate(change: MemberChange, file: FileEvidence, 
 
 /** Both files are replaced, or neither: half of a pair is of no use to whatever else reads it. */
 export function canReplacePair(change: MemberChange, ports: readonly Port[], cluster: Cluster): boolean {
-  const { member, files } = change;
+  const { member, files: filesAfterRepair } = change;
+  // The ports share one pair, so the first port's files stand for all.
   const roles = ROLES[ports[0] ?? 'client'];
-  const [certificate, key] = [files[roles.certificate], files[roles.key]];
+  const [certificate, key] = [filesAfterRepair[roles.certificate], filesAfterRepair[roles.key]];
+  // Only the key file that the member uses now may be replaced, not another one that the repair has chosen.
   if (certificate === undefined || key === undefined || key.path !== member.files[roles.key]?.path) return false;
   const certificateRoles = ports.map((port) => ROLES[port].certificate);
   if (!canReplaceCertificate(change, certificate, certificateRoles)) return false;
   if (![certificate, key].every((file) => isOwnFile(member, file, cluster))) return false;
 
   const keyRoles: string[] = ports.map((port) => ROLES[port].key);
-  const filesBeforeAndAfter = [...Object.entries(member.files), ...Object.entries(files)];
-  if (filesBeforeAndAfter.some(([role, { path }]) => path === key.path && !keyRoles.includes(role))) return false;
+  const filesBeforeAndAfter = [...Object.entries(member.files), ...Object.entries(filesAfterRepair)];
+  const hasOtherRole = filesBeforeAndAfter.some(([role, { path }]) => path === key.path && !keyRoles.includes(role));
+  if (hasOtherRole) return false;
   return holdsOnlyKey(key) && !isNeededElsewhere(member, { certificate, key }, cluster);
 }
 

@@ -1,5 +1,6 @@
 ## Reports what K3s has on this host, as lines of `KEY<tab>VALUE`. The arguments are the members' endpoints as HOST:PORT.
-## It prints no datastore URL, because that may have a password. The keys:
+## k3s.ts fills in the placeholders DROP_IN and TOKEN_DROP_IN: the paths of the files that the wizard itself writes.
+## The script prints no datastore URL, because that may have a password. The keys:
 ##   same, other        a file that sets this etcd, or another datastore
 ##   sqlite, embedded   K3s's own data on this host
 ##   ran                a sign that K3s has started before
@@ -16,6 +17,7 @@ say() { printf '%s\t%s\n' "$1" "$2"; }
 has() { printf '%s\n' "$text" | grep -qE -e "$1"; }
 ## setting NAME SHORT_FLAG VARIABLE: prints the last value in `text`, whether it is set in YAML, by a flag or by a variable.
 ## The value may be on the next line, because the installer writes each word of a command on a line of its own.
+## The two `tr` calls drop quotes, backslashes and carriage returns, and turn = into a space, so that only words remain.
 setting() {
   printf '%s\n' "$text" | tr -d "\"'\\\\\r" | tr -s '=\t ' '   ' | awk -v yaml="$1:" -v flags=" --$1 $2 $3 " '
     { for (i = 1; i <= NF; i++) { if (take) value = $i; take = $i == yaml || index(flags, " " $i " ") } }
@@ -36,6 +38,7 @@ for file in "$config" "$config".d/*.yaml "$config".d/*.yml /etc/rancher/k3s/k3s*
     done
     say "$store" "$file"
   fi
+  ## cluster-init selects the etcd that is built into K3s, which is another datastore.
   if has '^cluster-init: *true|--cluster-init'; then say other "$file"; fi
   if has '^token(-file)?:|--token|K3S_TOKEN'; then
     say hastoken "$file"
@@ -55,6 +58,7 @@ for file in "$config" "$config".d/*.yaml "$config".d/*.yml /etc/rancher/k3s/k3s*
     /etc/init.d/*) if [ -e "/run/openrc/started/$name" ] || [ -s "/var/log/$name.log" ]; then ran=yes; fi ;;
     *) continue ;;
   esac
+  ## Finds the subcommand `agent`: on a line of its own, after k3s, or in the command_args of OpenRC.
   if has "(^|k3s|command_args=)[[:space:]\"']*agent([[:space:]\"']|\$)"; then
     ## Packages ship an agent's unit to servers, too.
     ## So a unit counts only if it has run, or is under /etc.
@@ -76,6 +80,7 @@ done
 [ ! -f @TOKEN_DROP_IN@ ] || say dropin "$(sed -n 's/^token: //p' @TOKEN_DROP_IN@)"
 command -v curl >/dev/null || say missing curl
 text=$({ nft list ruleset; iptables -S; ip6tables -S; } 2>/dev/null | grep -i accept)
+## The ports of the API server, of Flannel (VXLAN) and of the kubelet.
 for port in 6443 8472 10250; do
   has "dports? .*\\b$port\\b" || say closed "$port"
 done
