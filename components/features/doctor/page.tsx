@@ -1,4 +1,4 @@
-/** The doctor's screens, and how they lead to each other. `before` is always the report to compare a check with. */
+/** The doctor's screens, and how they lead to each other. `before` is the earlier report to compare a check with. */
 
 import { Fragment, type ReactNode, useState } from 'react';
 import { t } from '../../../src/base/language.ts';
@@ -61,12 +61,13 @@ export function Doctor(props: DoctorProps): ReactNode {
   const [shown, setShown] = useState<{ screen: ReactNode; count: number }>();
   // Two screens of one kind in a row must not share their state.
   const show = (screen: ReactNode) => setShown((before) => ({ screen, count: (before?.count ?? 0) + 1 }));
-  if (shown === undefined) new DoctorScreens(props, show).start();
+  if (shown === undefined) new DoctorScreens(props, show).start(); // its first `show` makes React render again
   return <Fragment key={shown?.count}>{shown?.screen}</Fragment>;
 }
 
 type ShownReport = Pick<DoctorReportProps, 'before' | 'message'> & {
   target?: DiagnoseTarget;
+  /** The report on the pasted text or the symptom that led to this check. */
   pasted?: DoctorReport;
   /** Set if the check came from the form of logins and endpoints: opens the screen before that form. */
   origin?: Back | undefined;
@@ -179,7 +180,7 @@ class DoctorScreens {
     const { title, symptoms, messages } = list;
     const choose = (index: number) => {
       const here = () => this.#listSymptoms(list, back, index);
-      const chosen = symptoms[index];
+      const chosen = symptoms[index]; // undefined for the extra entry that opens `messages`
       if (chosen === undefined)
         this.#listSymptoms({ title: t`Which message do you see?`, symptoms: messages ?? [] }, here);
       else
@@ -265,6 +266,7 @@ class DoctorScreens {
       if (outcome === 'declined') return stop(false);
       const before = work.isUndo ? undefined : keepUnchecked(shown.before, report);
       const message = outcome === 'nothing' ? UNCHANGED : undefined;
+      // Once the repair has changed something, going back skips the earlier screens.
       this.#showReport({ ...now, title, pasted }, outcome === 'nothing' ? back : this.#close, {
         ...shown,
         before,
@@ -282,7 +284,7 @@ class DoctorScreens {
   }
 
   #showReport(report: DoctorReport, back: Back, shown: ShownReport = {}): void {
-    const { recovery, ...evidence } = report;
+    const { recovery, ...withoutRecovery } = report;
     const name = getProfile(shown.target);
     const { onRecover } = this.#props;
     if (recovery === undefined || name === undefined || onRecover === undefined)
@@ -294,7 +296,7 @@ class DoctorScreens {
           renderIntro={(cells) => renderResolved(report, shown.before, cells)}
           onOpen={onRecover}
           onRetry={() => this.#checkAgain({ profile: name }, report, shown)}
-          onEvidence={() => this.#showFindings(evidence, () => this.#showReport(report, back, shown), shown)}
+          onEvidence={() => this.#showFindings(withoutRecovery, () => this.#showReport(report, back, shown), shown)}
           onBack={back}
         />,
       );
@@ -303,7 +305,7 @@ class DoctorScreens {
   #showFindings(report: DoctorReport, back: Back, shown: ShownReport): void {
     const { services, onFix, onPage, onRecover } = this.#props;
     const { target, pasted, before, message, origin } = shown;
-    const { fix, repair, undo, otherLogins, adoption } = report;
+    const { fix, repair, undo, otherLogins, adoption } = report; // `fix` is for a saved cluster, `repair` for others
     const returnHere = () => this.#showReport(report, back, shown);
     const context = { pasted, memory: this.#memory };
     const check = (next: ClusterTarget) => {

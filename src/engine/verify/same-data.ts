@@ -52,6 +52,7 @@ export function createDifferenceError(
         : `etcd-wizard snapshot restore ${name} FILE`,
     );
   } else {
+    // Only the member list differs, as after a start with force-new-cluster.
     next.push(
       t`Find what starts etcd with force-new-cluster, and remove that:`,
       ...definition,

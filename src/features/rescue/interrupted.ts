@@ -28,7 +28,7 @@ const isRescue = ({ rescue, command }: RestoreRecord): boolean =>
 /** @throws WizardError `preflight` during an ordinary restore */
 export async function findInterrupted(rescue: Rescue): Promise<Interrupted | undefined> {
   const { restore } = await rescue.state.read();
-  // `exchanges` is set when the first member stops. Before that, the run has changed no data.
+  // `exchanges` is set from the stop of the first member until the data swap is over. Before, no data has changed.
   if (!restore?.exchanges) return undefined;
   if (restore.rescue) return { ...restore.rescue, begunAt: restore.begunAt };
   const migrated = isRescue(restore) ? await migrateRecord(rescue, restore) : undefined;
@@ -45,7 +45,7 @@ export async function findInterrupted(rescue: Rescue): Promise<Interrupted | und
 export async function dropRecord({ state, options }: Rescue): Promise<void> {
   const { restore, resolved } = await state.read();
   if (restore === undefined || !isRescue(restore) || options.dryRun) return;
-  // The data swap is over, and the cluster has the rescue's token.
+  // `exchanges` is absent both before and after the data swap. Only after it does the cluster have the rescue's token.
   const isDataInUse = !restore.exchanges && restore.token === resolved?.token;
   if (!isDataInUse) await state.saveRestore(undefined);
 }
@@ -70,6 +70,8 @@ async function migrateRecord(
   const survivor = latest.cluster.slice(profile.name.length + 1);
   const file = join(folder, latest.name);
   const logProblem = await readIfExists(`${file}.without-log`);
+  // That release skipped the restore and kept the old cluster's ID if the lost hosts were a majority and the
+  // survivor's log was usable.
   const startsOver = gone.length >= getQuorum(profile.hosts.length) && logProblem === undefined;
   return { gone, survivors: [survivor], survivor, file, logProblem, begunAt, startsOver };
 }

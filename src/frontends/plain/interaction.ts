@@ -68,7 +68,6 @@ export function createPlainInteraction(io: Parameters<typeof createPrompter>[0])
       enqueue(async () => {
         const typed = await askSecret(prompter, question);
         // With --yes there is no question about the key, and no key is installed: the flag does not cover that.
-        // `answerKeyOffer` takes a callback for the result to install the key, or undefined to decline.
         if (typed !== undefined && question.answerKeyOffer && !io.flags?.yes) {
           usesKey ??= await prompter.confirm(
             t`Use an SSH key from now on instead of a password?`,
@@ -77,6 +76,7 @@ export function createPlainInteraction(io: Parameters<typeof createPrompter>[0])
           // Queued, because the prompt of the next host may be open.
           const report = (result: KeyInstallation) =>
             void enqueue(async () => prompter.printText(formatKeyNotice([result])));
+          // A callback accepts the offer, and gets the result of the key's installation. Undefined declines it.
           question.answerKeyOffer(usesKey ? report : undefined);
         }
         return typed;

@@ -52,8 +52,8 @@ export function planKeepingSettings(input: PlanInput, operation: OperationPlan |
   // A restore cannot keep etcd's users, because the snapshot replaces them.
   const keepsUsers = isKept('certificates.clients') && !isRestore(input);
   let actions = plan.actions.filter((action) => {
-    // Actions that would apply a kept setting are dropped: the change of etcd's users, and the certificate of such a
-    // client.
+    // Actions that would apply a kept setting are dropped: the change of etcd's users, and the certificate of a client
+    // whose whole entry or whose `anonymous` differs. A difference in its other fields does not drop the certificate.
     if (action.kind === 'users') return !keepsUsers;
     if (action.kind !== 'issue-client') return true;
     const clientField = `certificates.clients.${action.leaf.commonName}`;
@@ -75,10 +75,12 @@ export function planKeepingSettings(input: PlanInput, operation: OperationPlan |
     // The other findings were about the dropped actions. Only the warnings about skipped hosts stay.
     findings = input.skipped ?? [];
   }
-  // `consumers` are the client programs whose files a run installs. Those files also name the hosts.
+  // `consumers` are the client programs whose files a run installs. Those files also name the hosts. With
+  // `keepsSettings`, the run does not update them.
   const keepsClientFiles = isKept('consumers') || isKept('hosts') || !canKeepAll;
   const reducedPlan = { ...plan, actions, findings, ...(keepsClientFiles && { keepsSettings: true as const }) };
   // The starts are checked again, because the members may now start from files that this run does not write.
+  // `followsProfile`: the preflight checks have already decided which etcd version a stopped member may start.
   return checkNextStarts(buildClusterView(narrowedInput), reducedPlan, { followsProfile: !isRenewal(input) });
 }
 
@@ -124,7 +126,8 @@ function withConfirmedValues(cluster: ClusterView, { effectiveSettings, keptSett
 function selectJobs(input: PlanInput, isKept: IsKept): JobPlan[] | undefined {
   const { joining } = input.allowed;
   return input.jobs?.flatMap((job) => {
-    // A repair leaves backups and alerts alone. They are the jobs that do not change the member's files.
+    // A repair leaves backups and alerts alone, unless it continues the first setup. They are the jobs that do not
+    // change the member's files.
     if (isRepair(input) && !job.changesMember && !isFirstSetup(input)) return [];
     if (!job.fields.some(isKept)) return job;
     const canHaveNewHosts = joining !== undefined || isRestore(input);
@@ -158,6 +161,7 @@ const stopForKeptFields = (fields: string[], nextCommand: string) =>
 
 /** Adds a note that names the waiting edits and kept settings, and the command that resolves them. */
 export function noteUnappliedFields(plan: Plan, differences: readonly Difference[], nextCommand: string): Plan {
+  // An uninstall (`removal`) needs no note, nor does a plan that already has such a finding.
   if (differences.length === 0 || plan.removal || hasUnappliedFields(plan)) return plan;
   const what = t`The profile also differs in ${formatSome(listFields(differences))}.`;
   const finding = note(SETTINGS_DIFFER, [], { what, why: t`This run leaves that as it is.`, remedy: [nextCommand] });

@@ -49,6 +49,7 @@ export function renderStaticPod({
     kind: 'Pod',
     metadata: {
       // The IP address, even if members advertise names: kubeadm expects the node's address here, and connects to it.
+      // runtimes/settings.ts puts that address's https URL last.
       annotations: {
         'kubeadm.kubernetes.io/etcd.advertise-client-urls': getSetting('listen-client-urls').split(',').at(-1),
       },

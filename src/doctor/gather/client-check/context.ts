@@ -20,8 +20,9 @@ interface AccountChoice {
   /** "name" or "name:group". */
   user: string;
   /**
-   * How the account is known. `named`: the settings, a service or the caller name it. `login`: the user runs the
-   * client as a command. `process`: only a running process shows it. `guess`: nothing shows it.
+   * How the account is known. `named`: the settings, a service or the caller name it, or the signs point to root.
+   * `login`: the user runs the client as a command. `process`: only a running process shows it. `guess`: nothing shows
+   * it.
    */
   basis: ClientAccount['basis'];
   /** Nothing shows the account, so the login or the owner of the file is assumed. */
@@ -53,7 +54,8 @@ export const hasOtherContext = (changed: ClientConfig, original: ClientConfig): 
  *
  * Guard: a paste may name any account, so it chooses only one that the user's login can become. Every test of a client
  * passes here.
- * @returns the shell with an absolute folder
+ * @returns the shell with an absolute folder, and without an account or a folder that the host does not have. An
+ *   account that the login cannot become is returned as `untestedUser`.
  */
 export async function resolveShell(host: ClientHost, { user, folder, hasSudo }: ClientShell): Promise<ClientShell> {
   const home = user === undefined ? undefined : await host.findValue(`~${user}`);
@@ -87,6 +89,7 @@ export async function findScriptUser(host: ClientHost, file: string | undefined,
   const starter = getShellUser(shell) ?? launch?.user;
   if (starter !== undefined) return getUserName(starter);
   const { owner, mode } = await findOwner(host, file);
+  // The owner is assumed to run the script. But root also owns scripts that are installed for everyone.
   return owner !== 'root' || isRunByRoot(file, mode) ? owner : host.login;
 }
 
@@ -104,7 +107,8 @@ async function chooseUser(host: ClientHost, client: Client): Promise<AccountChoi
   if (user === undefined && usualAccount !== undefined && ['root', getUserName(usualAccount)].includes(owner))
     return { user: usualAccount, basis: 'named' };
   // The owner of the settings chooses the key and the server that are tested, and must not gain another account's
-  // rights that way. So settings of an unrelated account are tested as that account.
+  // rights that way. So settings of an unrelated account are tested as that account. `name` may be a numeric ID, so it
+  // is compared with the owner's ID, too.
   const name = getUserName(user ?? 'root');
   if (!['root', host.login, name].includes(owner) && (await host.findIds(owner))?.uid !== name) {
     const gaps = name === 'root' ? [] : [t`Access was tested as ${owner}, who owns these settings, not as ${name}.`];
@@ -112,8 +116,10 @@ async function chooseUser(host: ClientHost, client: Client): Promise<AccountChoi
   }
   if (user !== undefined) return { user, basis: 'named' };
   const isOfRoot = owner === 'root' && isRunByRoot(file, mode);
+  // A service that names no account runs as root.
   if (service !== undefined || isOfRoot || program.runsAsRoot) return { user: 'root', basis: 'named' };
-  // `rerun` marks a command, which the login probably runs itself. A daemon's account remains a guess.
+  // A program whose changes take effect when it is `rerun` is a command, which the login probably runs itself. A
+  // daemon's account remains a guess.
   return { user: host.login, basis: program.reload === 'rerun' ? 'login' : 'guess', isAssumed: true };
 }
 

@@ -54,6 +54,10 @@ export class ServiceFinder {
     this.#scripts = scripts;
   }
 
+  /**
+   * Finds the service and the processes that use the file. If none loads it, a process with the client's TLS files in
+   * its arguments counts instead.
+   */
   async findUse(config: ClientConfig, file: string): Promise<ClientUse> {
     const { program } = config;
     const { daemon } = program;
@@ -75,13 +79,14 @@ export class ServiceFinder {
 
   async #searchLaunch(file: string): Promise<ClientUse['launch']> {
     const { base, name } = posix.parse(file);
-    // The script takes a pattern for the processes, and two names under which to look for services.
+    // The script's arguments: a pattern for the processes, the usual service's name, and a template unit's instance.
     const records = await this.#run(SERVICE_SCRIPT, [base.replace(/[^\w-]/g, '.'), name, name]);
     const toCommand: FindCommand = ([executable, ...args], variables = {}) =>
       executable === undefined ? undefined : { executable, args, variables };
     const processes = parseProcesses(records, toCommand);
     const units = parseServices(records, toCommand, processes);
     const loader = { listConfigs: listLoadedFiles };
+    // A unit's `next` is what its next start would run.
     const starts = [...processes, ...units.flatMap(({ next }) => next ?? [])];
     const usedPaths = await this.#listUsed(
       file,
@@ -98,6 +103,7 @@ export class ServiceFinder {
   /** Finds the services and processes of a known daemon that use the file. */
   async #survey({ service: usualService = '' }: ClientProgram, daemon: ClientDaemon, file: string): Promise<Survey> {
     const { executables } = daemon;
+    // The instance is for a template unit: Debian runs /etc/patroni/NAME.yml as patroni@NAME.
     const records = await this.#run(SERVICE_SCRIPT, [executables.join('|'), usualService, posix.parse(file).name]);
     const toCommand: FindCommand = (words, variables) => findCommand(words, executables, variables);
     const processes = parseProcesses(records, toCommand);
@@ -127,6 +133,7 @@ export class ServiceFinder {
     // The root form of an empty command is just its prefix, such as "sudo ".
     const [sudo = ''] = toRootCommands(this.#scripts.transport, ['']);
     const startedServices = others.filter((each) => each.state === 'running' || each.state === 'failing');
+    // `testsItself`: the service's reload already tests the configuration.
     const test = first.testsItself ? undefined : await this.#findTest(first.next ?? process, daemon);
     return {
       processes,
@@ -161,6 +168,7 @@ export class ServiceFinder {
     const paths = unique(entries).filter((path) => cleanLine(path) === path);
     if (paths.length === 0) return new Set();
     const records = await this.#run(USES_SCRIPT, [file, includes], `${paths.join('\n')}\n`);
+    // Each `uses` record has the index of one input line.
     return new Set(records.flatMap(({ key, fields }) => (key === 'uses' ? (paths[Number(fields[0])] ?? []) : [])));
   }
 
@@ -169,6 +177,7 @@ export class ServiceFinder {
    * program, or load a module, that another account chose.
    */
   async #findTest(start: Start | undefined, daemon: ClientDaemon): Promise<string | undefined> {
+    // The test needs an account that exists outside the service, and a program outside any container (`root` is '').
     if (start?.user === undefined || start.root !== '' || daemon.formatTest === undefined) return undefined;
     const words = daemon.formatTest(start.command);
     const [tool = ''] = words;
@@ -209,7 +218,11 @@ interface FileTests {
   isAmong(paths: readonly string[]): boolean;
 }
 
-/** @param usual the name of the program's usual service */
+/**
+ * Whether the service uses the client's file. `ownFiles` are its unit or init script, drop-ins and environment files;
+ * `named` are the configuration files that its OpenRC script or that script's settings name.
+ * @param usual the name of the program's usual service
+ */
 function usesFile(candidate: Candidate, usual: string, { loads, isAmong }: FileTests): boolean {
   const { name, state, pid, next, process, ownFiles, named } = candidate;
   // Without a main process, nothing shows what a running service runs.

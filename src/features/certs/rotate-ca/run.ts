@@ -71,6 +71,7 @@ export async function rotate(
   // `loss` says whether the old CA was "stolen" or "lost". It is absent for a planned rotation.
   const { goesOn = true, allPhases, loss, advice = [] } = options;
   const isStolen = loss === 'stolen';
+  // Later runs find the new CA in the profile, so this command lacks the flags that describe it.
   const command = formatCommands(name, options).withoutCa;
   let lastResult: RunEnd | undefined;
   for (;;) {
@@ -79,7 +80,7 @@ export async function rotate(
       // "waiting": an external CA has yet to sign. After a theft, the error also offers a self-signed CA, which needs no wait.
       throw isStolen && getErrorCode(thrown) === 'waiting' ? withSelfSigned(thrown, command) : thrown;
     });
-    // Declining a later phase keeps the result of the earlier ones.
+    // Declining a later phase keeps the result of the earlier ones. `STILL_IN` warns that the thief still has access.
     if (outcome === 'declined') return lastResult ?? { outcome, summary: isStolen ? [...summary, STILL_IN] : summary };
     const { rotation } = request.step;
     const { ca } = request.profile.profile;
@@ -129,12 +130,14 @@ export async function preparePhase(
   options: RotateOptions,
   caAccess: CaAccess,
 ): Promise<ConvergeRequest & { step: RotationStep }> {
+  // `isLost` is needed beside `loss`, because with both --stolen and --lost, `loss` is 'stolen'.
   const { ca, loss, isLost, allPhases, continuesTheft } = options;
   const loaded = await openProfile(io, name);
   const state = openState(io, loaded);
   const currentRotation = await state.cas.rotation();
   const commands = formatCommands(name, options);
   const isStolen = loss === 'stolen';
+  // `commands.given` has all of the user's flags; `commands.withoutCa` lacks those that describe the new CA.
   const createOperation = (step: RotationStep): Operation =>
     createPhase(step, commands.given, {
       afterSigning: commands.withoutCa,
@@ -144,7 +147,8 @@ export async function preparePhase(
     });
   // A new theft starts over, because the thief may also have the new CA of the rotation in progress.
   if (currentRotation && !options.abandonsRotation && (!isStolen || continuesTheft)) {
-    const step = getNextStep(currentRotation, Date.now(), loss !== undefined);
+    const isOldCaGivenUp = loss !== undefined;
+    const step = getNextStep(currentRotation, Date.now(), isOldCaGivenUp);
     return { profile: loaded, profileName: name, step, operation: createOperation(step) };
   }
   const { profile } = ca
@@ -159,7 +163,7 @@ export async function preparePhase(
   const stolenCas = await state.cas.stolen();
   const passphrase = hasOwnAuthority(profile) ? await readNewPassphrase(io, state, profile.name, caAccess) : undefined;
   const { createFirstStep } = await import('./first-phase.ts');
-  const firstStep = await withCaSource(io, { profile, state: withoutCa(state), reference: name }, caAccess, (source) =>
+  const firstStep = await withCaSource(io, { profile, state: hideOldCa(state), reference: name }, caAccess, (source) =>
     createFirstStep({
       profile,
       // If an interrupted run has already saved the new `ca` section, the old CA's source is unknown.
@@ -177,18 +181,20 @@ export async function preparePhase(
     const isCausedByCa = dependsOnOutsideCa(profile) && !['state', 'interrupted'].includes(getErrorCode(thrown));
     throw isStolen && isCausedByCa ? withSelfSigned(thrown, commands.withoutCa) : thrown;
   });
+  // `before` is the record of the abandoned rotation, which this one replaces.
   const step = currentRotation ? { ...firstStep, before: currentRotation } : firstStep;
   return {
     profile: { ...loaded, profile },
     profileName: name,
     step,
     operation: createOperation(step),
+    // The new `ca` section is saved to the profile once the plan is accepted.
     ...(ca && { edit: { apply: (file: ProfileFile) => ({ ...file, ca }), when: 'planned' } }),
   };
 }
 
 /** Hides the old CA from the new CA's source, which would report it as changed. */
-function withoutCa(state: ClusterState): ClusterState {
+function hideOldCa(state: ClusterState): ClusterState {
   return Object.assign(Object.create(state) as ClusterState, {
     read: async () => ({ ...(await state.read()), ca: {} }),
   });

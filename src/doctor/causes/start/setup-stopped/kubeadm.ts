@@ -107,6 +107,7 @@ export const KUBEADM_PATTERNS: readonly SetupPattern[] = [
     commands: [...COMPARE_IMAGES, 'sudo kubeadm upgrade apply VERSION --etcd-upgrade=false'],
   },
   {
+    // The same message for all other releases: a line counts only for the first pattern that accepts it.
     match: SAME_HASH,
     followedBy: AFTER_SAME_HASH,
     title: t`The kubelet did not report a new etcd pod, so kubeadm rolled back the upgrade`,
