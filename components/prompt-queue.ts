@@ -65,6 +65,7 @@ export class PromptQueue {
       return answered.finally(() => onAsk?.());
     };
     return {
+      // The user reviews every plan, and one page can show the keys of several hosts.
       readsPlans: true,
       groupsHostKeys: true,
       acceptPlan: (plan, changed) => ask((answer) => ({ kind: 'plan', plan, changed, answer })),
@@ -74,7 +75,8 @@ export class PromptQueue {
       sendCredentials: (target) => ask((answer) => ({ kind: 'credentials', target, answer })),
       secret: async (secret) => {
         const mode = secret.isReadOnly ? 'reading' : 'changing';
-        // An empty answer takes the password that another host has accepted.
+        // A password prompt has `mayBeEmpty` if an empty answer takes the password that another host has accepted. If
+        // the user has agreed to that for all hosts, the prompt is skipped.
         const typed =
           secret.mayBeEmpty && this.consent?.isForAll
             ? ''
@@ -82,15 +84,15 @@ export class PromptQueue {
                 kind: 'secret',
                 secret,
                 ...(secret.answerKeyOffer && { usesKey: this.#usesKey[mode] }),
-                answer: (text, consent, usesKey) => {
+                answer: (text, consent, keyChoice) => {
                   if (text !== undefined) this.consent = consent ?? this.consent;
-                  this.#usesKey[mode] = usesKey ?? this.#usesKey[mode];
+                  this.#usesKey[mode] = keyChoice ?? this.#usesKey[mode];
                   answer(text);
                 },
               }));
-        const usesKey = typed !== undefined && this.#usesKey[mode];
+        const installsKey = typed !== undefined && this.#usesKey[mode];
         // `answerKeyOffer` exists if an SSH key could replace the password. A callback accepts, and undefined declines.
-        secret.answerKeyOffer?.(usesKey ? (result) => this.#keyResults.push(result) : undefined);
+        secret.answerKeyOffer?.(installsKey ? (result) => this.#keyResults.push(result) : undefined);
         registerSecret(typed);
         return typed;
       },

@@ -69,6 +69,7 @@ function HostChoice(props: ClientHostsProps & { profile: Profile }): ReactNode {
   // disconnect the others.
   const disconnects = deselectedHosts.length > 0 && selected.every((host) => savedHosts.includes(host));
   const canContinue = selected.length > 0 || savedHosts.length > 0;
+  // Flips the selection of one host, and keeps the order of `hosts`.
   const toggle = (host = '') => setSelected(hosts.filter((each) => selected.includes(each) !== (each === host)));
   const [index, setIndex] = useSelect({
     count: hosts.length,

@@ -99,8 +99,10 @@ export async function gatherHost(
     const context = { transport, facts: report.facts, found: discovery, signal, gap: addGap };
     // If the host shows no etcd, a pasted command may stand for one that the user starts by hand.
     const pasted = hostTarget.pasted && (await findPastedMember(hostTarget.pasted, context));
+    // For a pasted member, the discovery also has the file that was read for the pasted command.
     const found = pasted?.found ?? discovery;
     for (const path of found.denied) addGap(t`reading ${path} requires root access`);
+    // The client URL may lead to etcd's gateway or gRPC proxy instead of a member.
     const proxy = found.proxies.find(({ listen }) => parsePort(listen) === parsePort(clientUrl));
     const { members, all, clusters } = pasted
       ? { members: [{ etcd: pasted.etcd, target: hostTarget }], all: [pasted.etcd], clusters: [] }
@@ -115,10 +117,13 @@ export async function gatherHost(
     const [firstMember, ...fellows] = await gatherMembers(transport, member, { members, all }, instanceOptions, signal);
     if (firstMember === undefined) {
       addGap(describeMissingEtcd(all, found));
+      // Without root access an etcd may have been missed, so the host then does not count as having none.
       if (all.length > 0) member.others = all.map(describeOther);
       else if (transport.privilege !== 'none') member.isAbsent = true;
+      // The logs of the kernel and the kubelet may still show why there is no etcd.
       const fileReport = await inspectFiles(transport, listQuestions({ found, others: [] }), signal);
-      return { member, lines: collectLines(fileReport, name, false, addGap), gaps };
+      const isRunning = false;
+      return { member, lines: collectLines(fileReport, name, isRunning, addGap), gaps };
     }
     const hostGaps = gaps.map((each) => ({ ...each, host: firstMember.member.name }));
     return { ...firstMember, gaps: [...hostGaps, ...firstMember.gaps], fellows, clusters, instances: all };
@@ -211,10 +216,10 @@ async function gatherMember(
     // `builtAs`: the cluster for which this program wrote the host's configuration.
     if (needsResources)
       member.builtAs = CONFIGURATIONS.map((path) => readClusterName(found.findText(path)?.text ?? '')).find(Boolean);
-    const reader = fileReport.testedUser === undefined ? undefined : getTestUser(etcd);
+    const testedAccount = fileReport.testedUser === undefined ? undefined : getTestUser(etcd);
     if (needsResources) {
       const [places, users] = [findSettingPlaces(etcd, found), listFileUsers(fileReport, member)];
-      member.resources = { ...readResources(fileReport), reader, places, users };
+      member.resources = { ...readResources(fileReport), reader: testedAccount, places, users };
     }
     if (fileReport.missingUser !== undefined) addGap(t`the etcd user "${fileReport.missingUser}" does not exist`);
     else if (getTestUser(etcd) !== undefined && fileReport.testedUser === undefined)
@@ -273,6 +278,10 @@ export async function inspectFiles(
   });
 }
 
+/**
+ * What a manual fix can use: the members that the logs name (`peers`), the certificates and keys that the script came
+ * across (`nearby`), those of them that have the name of a member's file (`namesakes`), and the paths of tools.
+ */
 const readResources = (fileReport: FileReport) => ({
   peers: listLoggedPeers(fileReport.memberEntries),
   nearby: listNearbyFiles(fileReport),

@@ -34,7 +34,10 @@ import {
   text,
 } from './sections.ts';
 
-/** Builds the report, translates its labels, and spells this program's name as it is typed here, except in quotes. */
+/**
+ * Builds the report, with notices about unchecked members, a possible rescue and an unfinished operation. It then
+ * translates the labels, and spells this program's name as it is typed here, except in quotes.
+ */
 export function buildReportSections(input: ReportInput): ReportSection[] {
   const report = [
     ...reportPastedError(input.diagnosis),
@@ -62,7 +65,8 @@ function translateLabel(section: ReportSection): ReportSection {
  */
 function buildFullReport(given: ReportInput): ReportSection[] {
   const [endingIntro, ...ending] = reportEnding(given);
-  // If the report ends with one recommended step, the other commands are dropped, so that the user need not choose.
+  // The ending is a sentence and one recommended command, or empty. If there is one, the other commands are dropped,
+  // so that the user need not choose.
   const input = endingIntro === undefined ? given : { ...given, next: [] };
   const { diagnosis, next = [] } = input;
   const sureFindings = diagnosis.findings.filter(({ certainty }) => certainty !== 'possible');
@@ -117,6 +121,9 @@ const translate = (word: string): string => TRANSLATED_LABELS[word] ?? word;
 /** Labels of texts that are quoted from the evidence. */
 const QUOTED_LABELS: ReadonlySet<string> = new Set(['evidence', 'line', 'where']);
 
+/** The last argument of `text`, for background information. */
+const QUIET = true;
+
 const isEmpty = ({ findings, unknown }: Diagnosis): boolean => findings.length === 0 && unknown.lines.length === 0;
 
 function reportFinding(
@@ -124,8 +131,9 @@ function reportFinding(
   { catalogue, evidence, fixCommand }: ReportInput,
   hasSteps: boolean,
 ): ReportSection[] {
-  const isConsequence = finding.under !== undefined;
-  const { source } = finding;
+  // `source` is the place in a client's configuration that the finding is about.
+  const { source, under: causedBy } = finding;
+  const isConsequence = causedBy !== undefined;
   // The hosts that a pasted text names may not be the ones to act on.
   const isLocated = evidence.source !== 'lines' && source === undefined;
   const locate = isLocated ? (each: string) => locateCommand(each, finding, evidence) : undefined;
@@ -138,7 +146,7 @@ function reportFinding(
     ...(finding.fix.steps && fixCommand ? [{ ...command(fixCommand, 'fix'), item: t`Run:` }] : []),
     ...(hasSteps ? reportFix(finding.fix, locate) : []),
     ...finding.evidence.map((each) => text(each, 'evidence')),
-    text(finding.explanation, 'why', true),
+    text(finding.explanation, 'why', QUIET),
     ...(finding.certainty === 'likely' && hasSteps ? reportLookalikes(finding, catalogue) : []),
   ];
 }
@@ -151,7 +159,7 @@ function reportLookalikes({ id }: Finding, { causes }: Catalogue): TextSection[]
   const lookalikes = Object.entries(causes.find((cause) => cause.id === id)?.confusedWith ?? {});
   return lookalikes.map(([other, difference]) => {
     const title = causes.find((cause) => cause.id === other)?.title ?? other;
-    return text(t`${title}: ${difference.charAt(0).toLowerCase()}${difference.slice(1)}`, t`rule out`, true);
+    return text(t`${title}: ${difference.charAt(0).toLowerCase()}${difference.slice(1)}`, t`rule out`, QUIET);
   });
 }
 
@@ -167,7 +175,7 @@ function reportPossibleCauses(
   if (possibleFindings.length === 0) return [];
   const ids = new Set(possibleFindings.map(({ id }) => id));
   const citedEvidence = unique(possibleFindings.flatMap((finding) => finding.evidence));
-  // Lines that were ruled out are not evidence.
+  // A symptom counts only if a possible finding cites its line, because other lines may have been ruled out.
   const symptomMatches = matchPatterns(catalogue.symptoms, evidence.lines).filter((each) =>
     each.evidence.some((line) => citedEvidence.includes(clean(line))),
   );
@@ -192,12 +200,12 @@ function reportPossibleCauses(
       ? possibleFindings.flatMap((finding, index) => [
           { ...text(`${finding.title}.`, 'could be'), item: `${index + 1}.` },
           ...reportFix(finding.fix),
-          text(finding.explanation, 'why', true),
+          text(finding.explanation, 'why', QUIET),
         ])
       : reportFix(onlyFinding.fix)),
     ...citedEvidence.map((each) => text(each, 'evidence')),
     ...meanings.map((each) => text(each, 'certain')),
-    ...(onlyFinding === undefined ? [] : [text(onlyFinding.explanation, 'why', true)]),
+    ...(onlyFinding === undefined ? [] : [text(onlyFinding.explanation, 'why', QUIET)]),
   ];
 }
 
@@ -230,15 +238,16 @@ function reportHarmless(
   isUnexplained: boolean,
 ): ReportSection[] {
   const [first] = finding.evidence;
+  const { words: instructions } = finding.fix;
   const hasUserComplaint = isUnexplained && evidence.userContext !== undefined;
   return [
     ...(index === 0
       ? [hasUserComplaint ? head('note', t`Usually harmless`) : head('ok', t`Harmless: nothing to fix`)]
       : []),
     text(`${finding.title}.`, undefined),
-    ...finding.fix.words.filter((each) => each !== NO_STEPS).map((each) => text(each)),
+    ...instructions.filter((each) => each !== NO_STEPS).map((each) => text(each)),
     ...(first === undefined ? [] : [text(first)]),
-    text(finding.explanation, undefined, true),
+    text(finding.explanation, undefined, QUIET),
   ];
 }
 

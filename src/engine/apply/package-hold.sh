@@ -5,6 +5,7 @@
 ## - Any other host with systemd: a runtime mask, which ends with a reboot.
 ## - Debian with OpenRC: a policy-rc.d.
 ## `refusal` is the path of the drop-in, filled in by package.ts. `release` undoes `hold`.
+## The installer that includes this file sets `is_etcd`. A policy-rc.d forbids an action by exiting with 101.
 policy=/usr/sbin/policy-rc.d refusal=@REFUSAL@
 hold() {
   if [ -d /run/systemd/system ] && [ -e /etc/systemd/system/etcd.service ]; then

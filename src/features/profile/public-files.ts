@@ -38,7 +38,7 @@ interface PublicFile {
   /** Its name in a pack. */
   copy: string;
   /** The name of the state file with the same certificates, if any. Packs of 1.5.0 and earlier have only that file. */
-  recorded?: string | undefined;
+  stateFile?: string | undefined;
 }
 
 /** Lists the files that the profile names on this computer. A CA that lies on a host has none here. */
@@ -51,19 +51,19 @@ function listPublicFiles({ ca: { existing, vault } }: Profile): PublicFile[] {
     const path = existing[field];
     const name = field === 'certFile' ? 'ca.pem' : 'ca-chain.pem';
     // If the cluster has an intermediate CA of its own, the state files hold that one instead.
-    const recorded = existing.intermediate ? undefined : name;
-    if (path) files.push({ section: 'existing', field, path, copy: `${FOLDER}${name}`, recorded });
+    const stateFile = existing.intermediate ? undefined : name;
+    if (path) files.push({ section: 'existing', field, path, copy: `${FOLDER}${name}`, stateFile });
   }
   return files;
 }
 
 /** Finds the file's content in a pack: its copy, or else a state file with the same certificates. */
-function findCopy(files: StateFiles, { copy, recorded, section }: PublicFile): Buffer | undefined {
+function findCopy(files: StateFiles, { copy, stateFile, section }: PublicFile): Buffer | undefined {
   if (files[copy]) return files[copy];
   // For a profile that was recovered from its hosts, Vault's CA is stored in the state under this name.
   if (section === 'vault') return files['vault-ca.pem'];
   // During a rotation, the state has other CAs than the profile.
-  return recorded === undefined || 'rotation.json' in files ? undefined : files[recorded];
+  return stateFile === undefined || 'rotation.json' in files ? undefined : files[stateFile];
 }
 
 /** The certificates are encoded anew, so that nothing else of the file gets into the pack. */
@@ -115,12 +115,13 @@ export function withPublicCopies({ profile, files }: Pack, home: string | undefi
   const replaced: string[] = [];
   for (const file of listPublicFiles(profile)) {
     const content = findCopy(files, file);
-    // A PKCS#12 file counts as holding the key.
+    // The original file cannot be read here, so its name decides: a PKCS#12 file counts as holding the key.
     if (!content?.length || isKeyFile(profile, file, isPkcs12(file.path))) continue;
     if (existsSync(expandHome(file.path, home))) continue;
     copies[getCopyName(file.path)] = content;
     replaced.push(file.path);
   }
-  const others = Object.entries(files).filter(([path]) => !path.startsWith(FOLDER));
-  return { files: { ...copies, ...Object.fromEntries(others) }, replaced };
+  // The pack's copies have fixed names. `copies` replaces them, under the names by which the state folder finds them.
+  const otherStateFiles = Object.entries(files).filter(([path]) => !path.startsWith(FOLDER));
+  return { files: { ...copies, ...Object.fromEntries(otherStateFiles) }, replaced };
 }

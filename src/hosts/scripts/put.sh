@@ -7,6 +7,7 @@
 ## - `end`, and then `remove PATH`.
 ## Temporary folders are named after this run: `$me.s` has the new files, `$me.o` the old files of a folder that gets
 ## its first version, and `$me.l` the links that will be renamed into place.
+## Standard error has tagged lines: `@ STEP` for progress, `@! REASON` for a failure, and `@df LINE` for free space.
 
 set -uf
 umask 077
@@ -21,6 +22,7 @@ anchor=$1
 started() {
   { read -r line <"/proc/$1/stat"; } 2>/dev/null || return 1
   IFS=' '
+  ## The fields after the command name begin with the third one. The start time is field 22.
   set -- ${line##*) }
   shift 19
   ticks=$1
@@ -63,6 +65,7 @@ sweep() {
   done
   set -f
 }
+## Defines enter, enter_or_create and enter_own, which change folders without following links of other accounts.
 . ./enter.sh
 # folder PATH: enters it, and creates it with its parents if it is missing.
 folder() {
@@ -87,6 +90,7 @@ own() {
   mode=$1 owner=$2 group=$3
   shift 3
   [ $# -gt 0 ] || return 0
+  ## The owner "-" means that owner and group stay as they are.
   if [ "$owner" != - ]; then chown -h -- "$owner:$group" "$@" || fail "the owner cannot be set to $owner:$group"; fi
   chmod -- "$mode" "$@" || fail "modes cannot be set to $mode"
 }
@@ -132,6 +136,7 @@ command -v $sum >/dev/null || sum='shasum -a 256'
 (cd "$stage" && $sum -c sums >/dev/null) || fail "the files did not arrive whole$copied"
 
 # The files may have been on their way for minutes.
+## keep_lock exists if KEEP_LOCK of lock.ts precedes this script. It tests that the run still holds the lock.
 ! command -v keep_lock >/dev/null || keep_lock || { cleanup; exit @LOCK_LOST@; }
 
 step 'making folders'
@@ -163,6 +168,7 @@ done <"$manifest"
 # Copies replaced files to the backup folder, unless it has an older copy already.
 backup=
 save() {
+  ## Arguments: the files of the current folder to back up. `kept` is the same path below the backup folder.
   [ -n "$backup" ] || return 0
   kept=$backup$PWD
   [ ! -d "$kept" ] || (cd "$kept" && sweep)
@@ -189,6 +195,7 @@ while IFS=$TAB read -r kind a b c d; do
     set) at=$c type=$b; enter "$c"; folders=$folders$NL$PWD ;;
     file)
       flushing=$flushing$NL$PWD/$me.s/$a
+      ## A link in a versioned folder needs no backup, because the previous version is kept.
       if [ "$type" = version ] && [ -h "./$a" ]; then continue; fi
       if [ -n "$backup" ] && { [ -h "./$a" ] || [ -e "./$a" ]; } && [ ! -h "$backup$PWD/$a" ] && [ ! -e "$backup$PWD/$a" ]; then
         set -- "$@" "./$a"
@@ -219,6 +226,7 @@ version() {
     done
     set -f
   else
+    ## `was` lists the plain files that exist already.
     was=
     for name in "$@"; do [ -f "$name" ] && was=$was$NL$name; done
     if [ -n "$was" ]; then
@@ -229,6 +237,7 @@ version() {
       cp -p -- $was "./$me.o/" || full "$PWD" 'the old files cannot be copied'
     fi
   fi
+  ## The new version must not overwrite the current one, so an equal name gets a plus sign.
   while [ "$want" = "$before" ]; do want=$want+; done
   rm -rf ".versions/$want"
   staged=$staged$NL$PWD/$me.l
@@ -236,6 +245,7 @@ version() {
   printf '%s\n' "$want" >"./$me.l/want" || full "$PWD" "$PWD cannot be written to"
   printf '%s\n' "$before" >"./$me.l/before" || full "$PWD" "$PWD cannot be written to"
   mkdir "./$me.l/a" "./$me.l/b" && ln -s ".versions/$want" "./$me.l/b/.current" || full "$PWD" "$PWD cannot be written to"
+  ## Targets of the links to create: `olds` for the plain files saved in `$me.o`, and `links` for the other names.
   links=; olds=
   for name in "$@"; do
     name=${name#./}
@@ -311,6 +321,7 @@ while IFS=$TAB read -r kind gone; do
   [ "$kind" = remove ] && [ -d "${gone%/*}" ] || continue
   enter "${gone%/*}"
   rm -f -- "./${gone##*/}" || fail "$gone cannot be removed"
+  ## The folder goes too if it is empty now, unless its path is a link.
   emptied=${PWD##*/}
   [ -h "${gone%/*}" ] || { cd -P .. && rmdir -- "./$emptied" 2>/dev/null; }
 done <"$manifest"

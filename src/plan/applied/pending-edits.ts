@@ -44,6 +44,7 @@ function listInstallTargets(profile: Profile): string[] {
  */
 export function changesOnlyAccess(difference: Difference, before: Profile, after: Profile): boolean {
   const [section, kind = ''] = difference.path;
+  // The entry of an unmanaged client only tells runs where to update its files.
   if (section === 'consumers') return listInstallTargets(after).includes(kind);
   if (isArchives(difference)) return `${listArchiveVersions(before)}` === `${listArchiveVersions(after)}`;
   return isCaAccess(difference) && before.ca.source === after.ca.source;
@@ -62,11 +63,11 @@ export function listPendingEdits(oldSettings: Profile, wantedProfile: Profile): 
 }
 
 /**
- * Leaves out false edits. A run with a profile given by its path changes the cluster (`profile`), but not the profile
+ * Leaves out false edits. A run with a profile given by its path changes the cluster (`applied`), but not the profile
  * saved on this computer (`saved`). The fields in which those two differ were not edited by the user.
  */
-export const withoutBypassed = (edits: readonly Difference[], { profile, saved }: SeenRecord): Difference[] =>
-  withoutOverlapping(edits, saved ? listDifferences(profile, saved) : []);
+export const withoutBypassed = (edits: readonly Difference[], { profile: applied, saved }: SeenRecord): Difference[] =>
+  withoutOverlapping(edits, saved ? listDifferences(applied, saved) : []);
 
 const isClientHostField = ownFields('consumers.*.hosts', 'consumers.*.members', 'consumers.*.connected');
 
@@ -76,8 +77,8 @@ const isClientHostField = ownFields('consumers.*.hosts', 'consumers.*.members', 
  */
 export function dropsClientHost(edit: Difference): boolean {
   const { path, from, to } = edit;
-  const isProgram = path[0] === 'consumers' && path.length === 2;
-  if (!isProgram && !isClientHostField(edit)) return false;
+  const isWholeProgramEntry = path[0] === 'consumers' && path.length === 2;
+  if (!isWholeProgramEntry && !isClientHostField(edit)) return false;
   const toEntries = (value: unknown) => [value ?? []].flat().map((each) => JSON.stringify(each));
   return toEntries(from).some((entry) => !toEntries(to).includes(entry));
 }
@@ -98,6 +99,7 @@ function tryTakeFields(target: Profile, source: Profile, fields: readonly Differ
   const file = copyFields(target, source, paths);
   // Hosts and flags keep their order, because another order would rewrite every member's configuration.
   const hosts = target.hosts.flatMap(({ name }) => file.hosts.filter((host) => host.name === name));
+  // The source's flags are spread first only to set the order. Those that `file` lacks are dropped again.
   const flags = Object.entries({ ...source.etcd.extraArgs, ...file.etcd.extraArgs });
   const extraArgs = Object.fromEntries(flags.filter(([flag]) => Object.hasOwn(file.etcd.extraArgs, flag)));
   const parsed = parseProfile({ ...file, hosts, etcd: { ...file.etcd, extraArgs } });

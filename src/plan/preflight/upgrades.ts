@@ -39,25 +39,27 @@ function noteNewest(hosts: readonly HostView[]): Findings {
 
 /** A member's data allows only upgrades, one minor version at a time. */
 export const checkUpgrades: Check = (cluster) => {
-  const { input, hosts } = cluster;
+  const { input, hosts, serves: isClusterServing } = cluster;
   const { allowed } = input;
+  // A renewal replaces only certificates.
   if (isRenewal(input)) return [];
   const { serving: servingMembers = [], storageVersion = [] } = input.observed ?? {};
   const runningVersions = hosts
     .flatMap((view) => (servingMembers.includes(view.name) ? (getPresentVersion(view) ?? []) : []))
-    // The version of the data's format counts like that of a member.
+    // The version of the data's format counts like that of a member. etcd before 3.6 reports none.
     .concat(storageVersion);
   // A rollback is possible while a member is down: the leader raises the cluster's version only once every member has
   // reported the new version (etcdserver, decideClusterVersion).
   const canRollBack = allowed.undoesUpgrade === true && servingMembers.length < hosts.length;
   // A restore that has begun to replace the data (`exchanges`) starts all members together, so the limits of a rolling
   // upgrade do not apply.
-  const isRestoring = isRestore(input) && input.state.restore?.exchanges === true && !cluster.serves;
+  const isRestoring = isRestore(input) && input.state.restore?.exchanges === true && !isClusterServing;
   const changes = hosts.flatMap((view): VersionChange[] => {
     const change = findVersionChange(view);
     if (change === undefined) return [];
     // A pod or a rollback may change to any patch release, since all releases of a minor version fit the data.
-    const acceptsAnyPatch = view.podVersion !== undefined || allowed.undoesUpgrade === true;
+    const isStaticPod = view.podVersion !== undefined;
+    const acceptsAnyPatch = isStaticPod || allowed.undoesUpgrade === true;
     if (acceptsAnyPatch && getMinorVersion(change.from) === getMinorVersion(change.to)) return [];
     if (isRestoring && compareVersions(change.to, change.from) > 0) return [];
     // In a rollback, the versions that other members run are no obstacle.
@@ -109,6 +111,7 @@ function refuseDowngrade({ profileArg }: ClusterView, members: Members, change: 
       source === 'image'
         ? t`Set etcd.version to ${from} in the profile.`
         : t`Specify an archive of etcd ${from} or later in the profile.`,
+      // "upgrading" means that the versions are one minor version apart, in either direction.
       ...(canDowngrade(from) && compareMembers([from, to]) === 'upgrading'
         ? [
             t`Or have etcd prepare the data for the older version, using etcdctl 3.6 or later. Wait a few seconds, then run the same command again:`,
@@ -198,6 +201,7 @@ function checkAllowedChange(cluster: ClusterView, members: Members, { from, to }
       ...(isUpgrade(input)
         ? []
         : [t`To take a snapshot before you confirm:`, `etcd-wizard snapshot save ${profileArg}`]),
+      // It is unknown whether authentication is on, so the user has to check.
       ...(getMinorVersion(from) === '3.4' && input.usesAuth === undefined
         ? [
             t`Do not confirm if etcd authentication is enabled (auth enable): in that case, etcd has no rolling upgrade from 3.4.`,

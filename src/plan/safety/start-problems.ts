@@ -38,7 +38,7 @@ export function listStartProblems(cluster: ClusterView, view: HostView, start: P
   // A "launch" is the command line and environment with which the host's files would start etcd.
   const problems = view.runtime.listLaunches(view, texts).flatMap(({ launch, files }) => {
     const [file = view.layout.confFile] = files;
-    // An adopted member may run as a service of another name until its first replay.
+    // An adopted member that still has its original setup (`former`) may run as a service of another name.
     if (launch === undefined && view.former) return [];
     if (launch === undefined) return refuseStart(t`nothing defines etcd’s command`, file);
     const next = describeNextStart({ launch, files, programs, readText: texts.read });
@@ -61,13 +61,13 @@ function listPrograms(view: HostView, actions: readonly Action[]): ProgramFact[]
 
 function listExpectations(cluster: ClusterView, view: HostView, start: PlannedStart): Expectations {
   const { profile, observed } = cluster.input;
-  const { process, layout, facts, hasStarted, former } = view;
+  const { process, layout, facts, hasStarted: hasOwnWal, former } = view;
   const presentFiles = readHostTexts(view, []);
   const renderedFiles = renderMemberFiles(cluster, view).files;
   const writtenFiles = listWrittenTexts(start.after);
   // A start may have the profile's settings, or those of an intermediate stage that this plan writes.
-  const intendedFiles = writtenFiles.length > 0 ? [...renderedFiles, ...writtenFiles] : [];
-  const intended = [intendedFiles, renderedFiles].flatMap((files) => describeStartWith(view, toHostTexts(files)) ?? []);
+  const stageFiles = writtenFiles.length > 0 ? [...renderedFiles, ...writtenFiles] : [];
+  const intended = [stageFiles, renderedFiles].flatMap((files) => describeStartWith(view, toHostTexts(files)) ?? []);
   const running = process && describeRunning(process, { readText: presentFiles.read });
   const runningVersion = observed?.versions?.[view.name] ?? getPresentVersion(view);
   // `planned` collects every setting and version that is acceptable at the start. `former` is an adopted member's
@@ -80,18 +80,19 @@ function listExpectations(cluster: ClusterView, view: HostView, start: PlannedSt
     const versions = Object.values(observed?.versions ?? { own: runningVersion });
     planned.push(describePresentAddresses(view, presentFiles), ...versions.map((version) => ({ version })));
   }
+  // The member list has a member's client URLs only once that member has started.
   const hasRunBefore = (findListed(observed?.members ?? [], view.member)?.clientUrls.length ?? 0) > 0;
   // The running process does not use the files that are in its data directory now.
   const isDataReplaced = process !== undefined && facts.dataDirs[layout.dataDir]?.notUsedBy?.includes(process.pid);
   let data: Expectations['data'];
   if (isDataReplaced) data = { state: 'replaced', path: layout.dataDir };
-  else if (hasRunBefore && !hasStarted) data = { state: 'lost', path: layout.walDir ?? layout.dataDir };
+  else if (hasRunBefore && !hasOwnWal) data = { state: 'lost', path: layout.walDir ?? layout.dataDir };
   return {
     running: running && { ...running, version: runningVersion },
     planned,
     // The plan replaces the data of a host that joins, is restored or is taken over, so its state does not matter.
     data: view.newcomer || view.takeOver ? undefined : data,
-    isFirstStart: !hasStarted && process === undefined,
+    isFirstStart: !hasOwnWal && process === undefined,
     isAlone: !start.addsMembers && profile.hosts.length === 1 && (observed?.members.length ?? 1) === 1,
   };
 }
@@ -105,6 +106,7 @@ function describeStartWith(view: HostView, texts: HostTexts): ExpectedStart | un
 
 /** During a move, a stopped member first starts at the addresses that it had. */
 function describePresentAddresses(view: HostView, present: HostTexts): ExpectedStart {
+  // `waitingFile` is where a static pod's manifest lies until the member is started.
   const { confFile, unitFile = '', waitingFile = '' } = view.layout;
   const ownFiles = [confFile, unitFile, waitingFile].flatMap((path) => present.read(path) ?? []);
   const { settings = {} } = describeStartWith(view, toHostTexts(ownFiles)) ?? {};

@@ -28,7 +28,8 @@ export function selectByWords(
   const selected = candidates.map((each) => {
     const addresses = each.addresses.map(({ address }) => address);
     const names = [each.host.name ?? '', ...(each.host.dnsNames ?? []), ...each.groups.map(toWord), ...addresses];
-    const known = [...names, ...(each.problem === undefined ? ['all'] : [])].map((name) => name.toLowerCase());
+    const canBeAdded = each.problem === undefined;
+    const known = [...names, ...(canBeAdded ? ['all'] : [])].map((name) => name.toLowerCase());
     const matching = words.filter((word) => known.includes(word.toLowerCase()));
     for (const word of matching) used.add(word);
     const address = addresses.find((one) => matching.some((word) => word.toLowerCase() === one.toLowerCase()));
@@ -46,7 +47,8 @@ export function listSelectedWords(candidates: readonly Candidate[]): string[] {
     .map((each) => {
       const { name } = each.host;
       const isUnique = name !== undefined && candidates.every((other) => other === each || other.host.name !== name);
-      // An address is used where the name is ambiguous, or where the host's address still has to be chosen.
+      // The address is used if the name is ambiguous, or if the user still has to choose among several addresses
+      // (`hasOpenAddress`).
       return isUnique && !each.hasOpenAddress ? name : getShownAddress(each);
     });
 }
@@ -54,11 +56,11 @@ export function listSelectedWords(candidates: readonly Candidate[]): string[] {
 /** The selected hosts. Hosts that share a name get generated ones. */
 export function toChosenList(candidates: readonly Candidate[], ...notes: (string | undefined)[]): HostList {
   const selected = candidates.filter(({ isSelected }) => isSelected);
-  const counts = new Map<string | undefined, number>();
+  const hostsPerName = new Map<string | undefined, number>();
   for (const { host } of selected)
-    counts.set(host.name?.toLowerCase(), (counts.get(host.name?.toLowerCase()) ?? 0) + 1);
+    hostsPerName.set(host.name?.toLowerCase(), (hostsPerName.get(host.name?.toLowerCase()) ?? 0) + 1);
   const entries = selected.map(({ host, text, line, hasUnusableName }) =>
-    host.name !== undefined && counts.get(host.name.toLowerCase()) !== 1
+    host.name !== undefined && hostsPerName.get(host.name.toLowerCase()) !== 1
       ? { host: { ...host, name: undefined, dnsNames: [] }, line, hasUnusableName: true }
       : { host, text, line, hasUnusableName },
   );
@@ -68,6 +70,7 @@ export function toChosenList(candidates: readonly Candidate[], ...notes: (string
 /** For a user who sees the proposal: hosts that cannot be added are not selected, and their reason says why. */
 export function prepareReview(proposal: HostProposal, present: readonly { address: string }[]): HostProposal {
   const candidates = proposal.candidates.map((each) => {
+    // `problem` says why a host cannot be added. `reason` is the text shown beside it: why it is selected or not.
     const isPresent = present.some(({ address }) => each.addresses.some((own) => own.address === address));
     const problem = isPresent ? t`already added` : each.problem;
     if (problem === undefined) return each;

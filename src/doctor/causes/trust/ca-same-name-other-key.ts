@@ -16,6 +16,7 @@ const CERTIFICATE_REFUSED = /unknown authority|verification error|bad certificat
  */
 const detectOlderCa: Check = ({ lines, printed = [] }) => {
   const refusals = lines.filter(({ raw }) => CERTIFICATE_REFUSED.test(raw));
+  // Files named like ca.pem, kube-ca.pem or ca.crt, the oldest first.
   const caFiles = printed
     .flatMap(({ host, files = [] }) =>
       files.flatMap(({ path, date }) =>
@@ -48,11 +49,14 @@ export const caSameNameOtherKey: Cause = {
       blames: 'nobody',
     },
     {
-      // The same error, truncated before its reason. The usual reason is a CA key that does not match.
+      // The same error, truncated: "x509: certificate signed by unknown authority (possibly because…". The
+      // usual reason is a CA key that does not match. `[ic]` excludes other reasons, such as "x509: invalid signature"
+      // and "x509: cannot verify signature".
       match:
         /^x509: certificate signed by unknown authority \(p(?:ossibly)?(?: because(?: of(?: "(?!x509: [ic])[^"]{0,120}"?)?)?)?\s?(?:while.{0,80})?[…>.]{0,3}$/,
       on: 'error',
       blames: 'nobody',
+      // An error that ends with the CA's name is complete.
       when: ({ error }) => !/candidate authority certificate "[^"]*"\)?$/.test(error),
     },
     // The lookbehind excludes a bad signature in the handshake itself, which belongs to the cause `key-mismatch`.

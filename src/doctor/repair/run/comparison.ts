@@ -70,11 +70,13 @@ export class RestartComparison {
     if (step.snapshot !== undefined && status === 0) this.#snapshot = { host: step.host, path: step.snapshot };
     const { steps, cluster } = this.#repair;
     if (step.restarts) this.#pending.add(step.host);
+    // A member that was running counts as uncompared until `#compare` gets a current answer from it.
     if (step.restarts && findMember(cluster.evidence, step.host)?.process) this.uncompared.add(step.host);
     // After a failure, no further step runs.
     const remainingSteps = status === 0 ? steps.slice(steps.indexOf(step) + 1) : [];
     for (const name of this.#pending) {
-      // A member that lacks a quorum answers only after others have been restarted, so it is asked again then.
+      // A member without a quorum answers only after others have been restarted. So it is asked right after its own
+      // restart, and for the last time after the step that waits for it, or at once if no such step follows.
       const isLastChance = waitsFor(step, name) || !remainingSteps.some((each) => waitsFor(each, name));
       if (isLastChance) this.#pending.delete(name);
       if (isLastChance || (step.restarts && step.host === name)) await this.#compare(name);
@@ -84,11 +86,12 @@ export class RestartComparison {
   async #compare(name: string): Promise<void> {
     const { cluster } = this.#repair;
     const member = findMember(cluster.evidence, name);
-    const size = Math.max(cluster.evidence.members.length, countMembers(cluster));
-    const before = findBaseline(name, this.#before ?? [], size);
+    const clusterSize = Math.max(cluster.evidence.members.length, countMembers(cluster));
+    const before = findBaseline(name, this.#before ?? [], clusterSize);
     // Without a known cluster ID from before the repair, there is nothing to compare with.
     if (member === undefined || before.clusterId === undefined) return;
     const now = await this.#members.readState(member);
+    // Only with a quorum are the member's revision and member list current.
     if (now?.hasQuorum) this.uncompared.delete(name);
     const differences = now ? listDifferences(before, now) : [];
     if (differences.length === 0) return;
@@ -97,7 +100,7 @@ export class RestartComparison {
       host: cleanLine(name),
       step: COMPARISON,
       why: [...differences.map(({ text }) => text), outcome].join(' '),
-      next: adviseOnDifference(member, differences, { cluster, isAlone: size === 1, snapshot: this.#snapshot }),
+      next: adviseOnDifference(member, differences, { cluster, isAlone: clusterSize === 1, snapshot: this.#snapshot }),
     });
   }
 

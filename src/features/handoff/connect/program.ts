@@ -40,7 +40,7 @@ export interface ProgramState {
   all: readonly ProgramHost[];
   /** The program's hosts that could not be inspected. */
   unreached: readonly ClientHost[];
-  /** Hosts that may be gone for good: unreached ones that are not members, and that of a member that has just left. */
+  /** Hosts that may be gone for good: the non-members in `unreached`, and the host of a member that has just left. */
   missing: readonly ClientHost[];
   /** This run has restored a snapshot. */
   isRestored: boolean;
@@ -53,7 +53,7 @@ export interface ProgramState {
 /** What a plan does to the whole cluster. */
 export type ClusterEvent = 'outage' | 'restore' | 'removal';
 
-/** Keys of a snapshot, with the start of each value. */
+/** A snapshot's keys by name, each with the first bytes of its value, which suffice to recognize a program. */
 export type ProgramKeys = ReadonlyMap<string, string>;
 
 /** Recognizes a program's data in a snapshot, even if this computer never connected the program. */
@@ -61,10 +61,11 @@ export interface ProgramData {
   /** Matches the keys that the methods below need. Only those are read from a snapshot. */
   keys: RegExp;
   /**
-   * Keys that do harm if an older value comes back. A restore sets each aside by replacing a slash in its name, so it
-   * must have one.
+   * Names the keys that do harm if a restore brings back an older value. The restore renames each of them by
+   * replacing a slash, so every name must contain a slash.
    */
   listStaleKeys?(keys: ProgramKeys): string[];
+  /** What a restore of this snapshot means for the program. */
   describeRestore?(keys: ProgramKeys): Findings;
   /** Implemented by a program that acts on stale data when a restore makes etcd use revision numbers again. */
   describeRevisions?(keys: ProgramKeys, profile: Profile): RevisionUse | undefined;
@@ -90,6 +91,7 @@ export interface CaReader {
 /** What a program needs to compare a secret, such as K3s's token, with its data in etcd. */
 export interface SecretAccess {
   state: ClusterState;
+  /** The profile as the user named it, quoted for a suggested command. */
   profileArg: string;
   /**
    * Lists key names in the data that the program will use: the cluster's, or a snapshot's during a restore. Undefined if the
@@ -128,7 +130,7 @@ export interface Program {
   check?(host: ProgramHost, all: readonly ProgramHost[]): Findings;
   /** Settings that one host gets once, when it is connected. */
   listHostFiles?(host: ProgramHost, all: readonly ProgramHost[]): RemoteFile[];
-  /** The IDs of those warnings after which the program cannot start yet. */
+  /** IDs of findings that keep the program from starting. If a plan has one, its summary says that steps are left. */
   requirements?: readonly string[];
   /** What the user does to make the program use the settings. Commands are indented. */
   listNextSteps(hosts: readonly [ProgramHost, ...ProgramHost[]], state?: ProgramState): string[];
@@ -141,7 +143,7 @@ export interface Program {
   hasData?(access: SecretAccess): Promise<boolean | undefined>;
   /** What the running program needs after its settings have changed on these hosts. */
   describeUpdate?(hosts: readonly ProgramHost[]): Findings;
-  /** What happens to the program, in whole sentences. Without `disconnect`, `removal` also applies to a disconnect. */
+  /** What each event does to the program, in whole sentences. `disconnect` defaults to the text of `removal`. */
   effects: Partial<Record<ClusterEvent | 'disconnect', string>>;
   /** Set if the program reads its CA file only at startup. */
   caReader?: CaReader;

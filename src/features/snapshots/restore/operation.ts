@@ -63,12 +63,16 @@ export const createRestore = (restore: RestoreRequest): Operation => ({
   owns: (edit) => isAddress(edit) || isDataFolder(edit) || changesUser(edit) || isNeededQuota(edit, restore.bytes),
   allowed: {
     newToken: restore.token,
+    // If the snapshot has etcd users that limit clients and the profile has no such limits, they are removed.
     undoesLimits: restore.limitsClients,
     takeOverCommand: restore.command,
   },
+  // `saveRestore` tracks the progress, so the journal of unfinished operations gets no entry.
   hasOwnRecord: true,
+  // The client programs check the restore against their keys in the snapshot.
   restores: restore.programKeys,
   async open(state) {
+    // The plan has to see these revocations already, although they are saved only once it is accepted.
     if (restore.revocations?.added.length) state.revocation = { certificates: restore.revocations.added };
     return createRestore(restore);
   },
@@ -81,8 +85,8 @@ export const createRestore = (restore: RestoreRequest): Operation => ({
   async beforeRound(context, round) {
     // An `unfinished` plan only installs packages, and a `waiting` one only requests certificates. Neither touches data.
     if (context.plan.unfinished || context.plan.waiting) return;
-    // Members stop in round 1. Until then, the restore can be abandoned without loss. `exchanges` records that the swap of the
-    // data has begun.
+    // Round 0 builds the new data beside the old, so the restore can still be abandoned without loss. Members stop in
+    // round 1, and `exchanges` records that the swap of the data has begun.
     if (round === 1) await context.state.saveRestore({ ...restore, exchanges: true });
     if (round > 1) await commit(context, context.plan, restore);
   },
@@ -103,7 +107,8 @@ async function commit(
   // Other snapshots of these members now count as this cluster's, too.
   await state.saveMemberIds(restore.memberIds);
   await recordLostHosts(state, restore.leftOut ?? []);
-  // The members now match the profile's hosts, so they are saved even if the verification fails.
+  // `verified` is set ahead of the verification, so that the run's edit of the profile is saved even if that fails:
+  // the members match the edited hosts already.
   await record({ token: resolved.token, archives: resolved.archives, verified: true });
   await state.saveRestore({ ...restore, exchanges: undefined });
 }
@@ -136,6 +141,7 @@ async function restoreData(
   const { init } = getTransport(context, host);
   const { dataDir } = getLayout(context.profile, { name: host, init });
   const { image = '' } = context.profile.etcd;
+  // The script uses `profile_image` to find etcd's container image on a host without a manifest.
   await runScript(context, host, `profile_image=${quote(image)}\n${RESTORE_DATA}`, {
     args: [folder, token, checksum, String(Math.ceil(bytes / 1024)), dataDir, ...flags],
     input: () => readUpload(upload, report),
