@@ -91,6 +91,8 @@ export const ROLE_CELLS = Math.max(...[DOWN, ...Object.values(MEMBER_ROLES)].map
 const WIDE = 120;
 /** Below this width, titles and latency history are shorter. */
 const NARROW = 72;
+/** Below this width, each member gets a few lines of its own instead of a table row. */
+const MIN_TABLE_CELLS = 60;
 
 /** In a narrow window, the column with the highest `drop` is left out first; 0 always stays. */
 const getColumns = (cells: number): Column[] => [
@@ -123,7 +125,7 @@ export function renderMembers(view: HealthView): Rows {
   const { health, cells, chosen } = view;
   if (health === undefined) return undefined;
   const members =
-    cells < 60
+    cells < MIN_TABLE_CELLS
       ? health.members.map((member, row) => [row > 0 && BLANK, renderStackedMember(member, view, row === chosen)])
       : renderTable({
           columns: getColumns(cells),
@@ -225,9 +227,11 @@ function renderUnappliedEdits({ unappliedEdits }: ClusterHealth, { cells, hasAct
 }
 
 function renderWarnings(health: ClusterHealth, { cells, hasFault, hasActions }: HealthView): Rows {
-  const { members, remarks, state, release, running } = health;
+  const { members, remarks, state, release: releaseWarning, running: runningOperation } = health;
+  // An operation that another process runs, or that the user can resume, gets a notice of its own below. So its
+  // entry is taken out of the cluster's warnings (`remarks`).
   const resumable = hasActions ? findResumable(health) : undefined;
-  const operationRemark = resumable ? formatUnfinished(resumable) : running?.what;
+  const operationRemark = resumable ? formatUnfinished(resumable) : runningOperation?.what;
   const otherRemarks = remarks.filter((each) => each !== operationRemark);
   const outdatedPack = hasActions ? health.outdatedPack : undefined;
   const renderNotice = (severity: 'bad' | 'warn', text: string) =>
@@ -240,7 +244,7 @@ function renderWarnings(health: ClusterHealth, { cells, hasFault, hasActions }: 
   );
   const lines = flatten([
     // First, because it may be the cause of the other warnings.
-    running && renderNotice('warn', running.what),
+    runningOperation && renderNotice('warn', runningOperation.what),
     resumable && renderNotice('warn', `${resumable.what} ${t`Press ${KEYS.resume} to finish it.`}`),
     [...groupBy(memberWarnings, ({ shared }) => shared)].map(([shared, sameWarnings]) => {
       const names = sameWarnings.map(({ name }) => name).join(', ');
@@ -254,11 +258,14 @@ function renderWarnings(health: ClusterHealth, { cells, hasFault, hasActions }: 
     ),
   ]);
   const hasNoProblems =
-    release === undefined && remarks.length === 0 && members.every((member) => listWarnings(member).length === 0);
+    releaseWarning === undefined &&
+    remarks.length === 0 &&
+    members.every((member) => listWarnings(member).length === 0);
   if (hasNoProblems && hasFault)
     return [BLANK, renderNotice('warn', t`Health checks do not show this fault. Press d to find it.`)];
   if (hasNoProblems) return [BLANK, line('   ', ok(t`✓ no problems`))];
-  return (lines.length > 0 || release) && [BLANK, lines];
+  // `renderMembers` appends the release warning, which needs the blank line too.
+  return (lines.length > 0 || releaseWarning) && [BLANK, lines];
 }
 
 export const renderMemberTitle = ({ chosen, health }: HealthView, member: MemberHealth): Line =>

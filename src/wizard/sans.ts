@@ -12,7 +12,7 @@ export interface SanHint extends Hint {
   add?: string;
 }
 
-/** Names and addresses that are added to every server certificate. */
+/** Names and addresses for every server certificate. `sanTable` has those added in the table of certificates. */
 export const listExtraSans = ({ certificates, extraSans = [], sanTable = [] }: Answers): string[] => [
   // `extraSans` is asked only for customized certificates ("own"). Otherwise, a leftover answer must be ignored.
   ...new Set([...(certificates === 'own' ? extraSans : []), ...sanTable]),

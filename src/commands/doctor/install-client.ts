@@ -55,6 +55,7 @@ import type { StepEvent } from './repair-run.ts';
 /** Whether the client's certificate and key work. It then keeps them, because a new one might have more rights. */
 function hasValidCertificate({ files: { certificate, key = certificate }, cluster, now }: FixableTest): boolean {
   const [leaf] = certificate?.certificates ?? [];
+  // `denied` is set if the client's account cannot read the file.
   if (!certificate?.text || !leaf || !cluster.caPem || certificate.denied || key?.denied) return false;
   const verdict = verifyLikeGo({ leaf: certificate.text, roots: cluster.caPem, purpose: 'client', now });
   return verdict.ok && key?.key?.publicKey === leaf.publicKey;
@@ -63,6 +64,7 @@ function hasValidCertificate({ files: { certificate, key = certificate }, cluste
 /** The Common Name for a program's own certificate. @returns undefined for a command of the user, on this computer */
 function nameOwnClient({ config: { program }, host }: ClientTest): string | undefined {
   if (program.handoff !== undefined) return OWN_CLIENT[program.handoff];
+  // A tool is a program that users run by hand, so its name does not identify a client.
   if (program.isTool && host === undefined) return undefined;
   if (program.id !== 'other' && !program.isTool) return program.id;
   return `client-${(host ?? 'local').replace(/[^\w.-]/g, '-')}`.slice(0, 64);
@@ -73,24 +75,26 @@ function nameOwnClient({ config: { program }, host }: ClientTest): string | unde
  * @param client undefined if it gets only the CA
  */
 function choosePlace(test: ClientTest, cluster: string, client: string | undefined): InstallPlace {
-  const { config, service, files, place } = test;
+  const { config, service, files, place: defaultPlace } = test;
   const { id, limits, handoff } = config.program;
   if (handoff !== undefined) {
     const handoffPlace = getInstallPlace(handoff, cluster);
     // Another instance of the program may use the files there, so they must not be replaced with another client's.
     const canReusePlace =
       client === undefined || client === OWN_CLIENT[handoff] || files.certificate?.path === handoffPlace.files.cert;
-    if (canReusePlace && (service?.user === undefined || service.group === handoffPlace.group)) return handoffPlace;
+    const fitsServiceAccount = service?.user === undefined || service.group === handoffPlace.group;
+    if (canReusePlace && fitsServiceAccount) return handoffPlace;
   }
-  const access = service === undefined ? { owner: place.owner } : { group: service.group };
+  const access = service === undefined ? { owner: defaultPlace.owner } : { group: service.group };
   // The key goes into the certificate's file if the program reads it there and has no setting for a key file.
+  // Asking for the edits that would set some key path shows whether there is such a setting.
   const isCombined = limits.readsKeyFromCertificate === true && config.edit({ key: '/key.pem' }).length === 0;
   // Keeps a folder that the settings already use: the one that the command `handoff program` creates, or the one that
   // all clients of a kind shared up to etcd-wizard 1.4.0.
   const earlierPlaces = [client ?? id, id].map((name) => getOtherPlace(`${cluster}-${name}`, access, isCombined));
   const placeInUse = earlierPlaces.find((each) => files.key?.path === each.files.key && files.key.owner === each.owner);
   if (placeInUse !== undefined) return placeInUse;
-  return getOtherPlace(`${cluster}-${basename(place.folder)}`, access, isCombined);
+  return getOtherPlace(`${cluster}-${basename(defaultPlace.folder)}`, access, isCombined);
 }
 
 /** Returns the recorded folder of this client that its settings use, or else the latest one. */
@@ -142,6 +146,7 @@ interface Destination {
 /** Decides which client's files are installed, and where. Changes nothing. @returns undefined if the user stops */
 export async function prepareInstallation(io: CommandIo, request: InstallRequest): Promise<Installation | undefined> {
   const { test, host, options } = request;
+  // On this computer, `writeBundle` always writes all three files.
   const isCaOnly = host !== undefined && hasValidCertificate(test);
   // The test names the cluster as the user did, which may be by the path of its profile.
   const loaded = await openProfile(io, test.cluster.name);
@@ -206,10 +211,11 @@ async function locateOnHost(
   const { id, handoff = 'etcdctl' } = test.config.program;
   const state = new ClusterState(io.paths.state, planned.name);
   const place = choosePlace(test, planned.name, client);
-  if (place.needsRoot) await fetchMissingRoot(planned, state, signal);
+  const { needsRoot: needsRootCa } = place;
+  if (needsRootCa) await fetchMissingRoot(planned, state, signal);
   return {
     files: place.files,
-    caFinding: place.needsRoot ? (await buildProgramCa(state, caPem)).finding : undefined,
+    caFinding: needsRootCa ? (await buildProgramCa(state, caPem)).finding : undefined,
     async write(confirm) {
       // The client may have been added since the plan.
       const { profile } = await openProfile(io, name);
@@ -254,6 +260,7 @@ function describeChange(test: ClientTest, { ca, cert, key }: ClientFiles, isCaOn
       Object.entries(wantedPaths).filter(([role, path]) => config[role as keyof typeof wantedPaths]?.path !== path),
     ),
     ...(config.endpoints.some(({ url }) => url.startsWith('http:')) && { scheme: 'https' }),
+    // If nothing listens at the first endpoint but the client's host has a member, the client is pointed at that one.
     ...(test.probes[0] && moveToLocalMember(test.probes[0])),
   };
   const isUpToDate = Object.keys(change).length === 0;

@@ -22,12 +22,16 @@ interface RepairPreview {
   restart: EndpointOptions['restart'];
 }
 
-/** Plans what follows the installation of `target.installed`, before those files exist. Changes nothing. */
+/**
+ * Plans what follows the installation, before the files exist. Changes nothing.
+ * @param target its `installed` has the settings that must change for the client to use those files
+ */
 export function previewClientRepair(
   io: CommandIo,
   target: ClientTarget,
   given: EndpointOptions,
   options: InspectOptions,
+  // This hook takes a client's inspection, so it cannot be passed on to `repairEndpoints`.
   { onDiagnosis: _, ...job }: ClientRepairJob,
 ): Promise<RepairPreview> {
   return withClientHost(io, target, options, async (transport) => {
@@ -39,6 +43,7 @@ export function previewClientRepair(
       Object.assign(preview, { plan, stepCount: client.stepCount });
       return false;
     };
+    // The saved cluster provides the files, so the repair gets no logins to members.
     const repairOptions = toRepairOptions(target, { ...given, ssh: [] }, fixes);
     const result = await repairEndpoints(io, repairOptions, options, { ...job, acceptPlan }, client);
     return { ...preview, restart: result.given.restart };
@@ -51,19 +56,23 @@ class PreviewedClient extends TestedClient {
   override async findFixes(): Promise<ClientFixes | undefined> {
     const allFixes = await super.findFixes();
     if (allFixes === undefined) return undefined;
-    // The settings already point to the files that will be installed, so only a restart is needed.
-    if (Object.keys(this.installed ?? {}).length === 0) return requireRestart(allFixes.test);
-    // `isInstalled` marks the fix that points the settings to the installed files. It has to come first.
+    const settingsToChange = Object.keys(this.installed ?? {});
+    // If the settings already point to the files that will be installed, only a restart is needed.
+    if (settingsToChange.length === 0) return requireRestart(allFixes.test);
+    // `isInstalled` marks the fix that points the settings to the installed files. Unless that fix is the first one,
+    // the preview has no plan.
     if (!allFixes.fixes[0]?.isInstalled) return undefined;
     // The list ends before the next fault in the client's files, because the installation replaces those files.
     const end = allFixes.fixes.findIndex((fix) => !fix.isInstalled && concernsFiles(fix));
     return end === -1 ? allFixes : { ...allFixes, fixes: allFixes.fixes.slice(0, end) };
   }
 
+  /** Counts the steps that have something to run. */
   override onPlan({ steps }: Repair): void {
     this.stepCount = steps.filter(({ tasks }) => tasks.length > 0).length;
   }
 }
 
+/** Whether the fix writes or gives access to a file, or changes a setting that names the CA, certificate or key. */
 const concernsFiles = (fix: ClientFix): boolean =>
   changesFiles(fix) || FILE_ROLES.some((role) => fix.change[role] !== undefined);

@@ -36,7 +36,8 @@ export async function waitUntilSettled<T extends Inspection>(
 
 /**
  * Repeats the failed checks of a saved or embedded cluster until it has settled.
- * @param first the diagnosis that led to the first fix @param last the inspection before this fix
+ * @param first the diagnosis that led to the first fix
+ * @param last the inspection before this fix
  */
 export function inspectAfterFix(
   first: Diagnosis,
@@ -44,12 +45,13 @@ export function inspectAfterFix(
   inspect: (before: InspectOptions['before']) => Promise<Inspection>,
   signal: AbortSignal | undefined,
 ): Promise<Inspection> {
-  const before = { ...last, fixedAt: Date.now() };
-  return waitUntilSettled(first, () => inspect(before), signal);
+  const previousInspection = { ...last, fixedAt: Date.now() };
+  return waitUntilSettled(first, () => inspect(previousInspection), signal);
 }
 
 function isSettling(before: Diagnosis, now: Inspection): boolean {
   const { findings } = now.diagnosis;
+  // A new finding that is not proved may be a passing error of the restart. An old or proved one will stay.
   if (findings.length > 0) return hasNewUnprovedFindings(before.findings, findings);
   if (decideVerdict(now).failing.length > 0) return true;
   return now.evidence.members.some(({ hostAnswers }) => hostAnswers !== undefined && hasFailingGateway(hostAnswers));
@@ -61,10 +63,10 @@ function isSettling(before: Diagnosis, now: Inspection): boolean {
  */
 export function dismissGuesses<T extends Inspection>(before: Diagnosis, now: T): T {
   const { diagnosis } = now;
-  const newFindings = listNewFindings(before.findings, diagnosis.findings);
-  // Keeps the real new faults, and those that were there before. The rest are new guesses.
+  const newFaults = listNewFindings(before.findings, diagnosis.findings);
+  // `listNewFindings` leaves out guesses, so the new guesses are what this filter drops.
   const findings = diagnosis.findings.filter(
-    (each) => newFindings.includes(each) || before.findings.some(({ id }) => id === each.id),
+    (each) => newFaults.includes(each) || before.findings.some(({ id }) => id === each.id),
   );
   if (findings.length === diagnosis.findings.length) return now;
   if (!isServing(now)) return now;
@@ -76,5 +78,6 @@ function isServing(inspection: Inspection): boolean {
   const verdict = decideVerdict(inspection);
   // A read that could not be tested does not count as a failure.
   const hasAnswered = verdict.isServed || isUnseen(verdict, 'read');
+  // A member that could not be checked does count, since it may be down.
   return hasAnswered && verdict.failing.length === 0 && !isUnseen(verdict, 'member');
 }

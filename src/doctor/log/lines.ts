@@ -17,6 +17,10 @@ const MAX_OCCURRENCES = 32;
 const MAX_PASTE_ROWS = 5_000;
 /** Up to this length, rows that a terminal or a web form has broken are joined again. */
 const MAX_BROKEN_ROWS = 400;
+/** The most characters that are buffered while a row's end is awaited. */
+const MAX_UNFINISHED_ROW = 65_536;
+/** Only this many characters of a row are kept in a paste, or compared to find repeats. */
+const MAX_ROW_CHARACTERS = 4096;
 
 export interface LogOrigin {
   host?: string;
@@ -59,11 +63,13 @@ export class LogCollector {
   }
 
   #addRows(chunk: string): void {
+    // A lone \r also ends a row, except at the end of the chunk, where its \n may still follow.
     const rows = `${this.#unfinishedRow}${chunk}`.split(/\r?\n|\r(?!$)/);
     this.#unfinishedRow = rows.pop() ?? '';
     for (const row of rows) this.#add(row);
     // A line of many megabytes is not a log line: its start is enough.
-    if (this.#unfinishedRow.length > 65_536) this.#unfinishedRow = this.#unfinishedRow.slice(0, 65_536);
+    if (this.#unfinishedRow.length > MAX_UNFINISHED_ROW)
+      this.#unfinishedRow = this.#unfinishedRow.slice(0, MAX_UNFINISHED_ROW);
   }
 
   #add(rawRow: string): void {
@@ -72,7 +78,7 @@ export class LogCollector {
     // `push` returns the new number of rows.
     if (
       this.#pasteRows !== undefined &&
-      this.#pasteRows.push({ text: row.slice(0, 4096), width: rawRow.length }) > MAX_PASTE_ROWS
+      this.#pasteRows.push({ text: row.slice(0, MAX_ROW_CHARACTERS), width: rawRow.length }) > MAX_PASTE_ROWS
     )
       this.#pasteRows = undefined;
     if (row.trim() === '') return;
@@ -107,6 +113,7 @@ export class LogCollector {
   /** A terminal may have wrapped a line within a password, so that its rest starts the next line. */
   #hideInPaste(row: string): string {
     const hidden = hideSecrets(row);
+    // The first word is hidden, unless it is the marker HIDDEN ("[left out]") already.
     const text = this.#continuesSecret && !isStart(row) ? hidden.replace(/^(?!\[left out)\S+/, HIDDEN) : hidden;
     this.#continuesSecret = row.length >= MIN_WIDTH && hidden.endsWith(HIDDEN);
     return text;
@@ -171,13 +178,20 @@ export class LogCollector {
  */
 const getShape = (text: string): string =>
   text
-    .slice(0, 4096)
+    .slice(0, MAX_ROW_CHARACTERS)
+    // 2024-05-01T10:00:00.123Z
     .replace(/\d{4}[-/]\d\d[-/]\d\d[T ]\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z|[+-]\d\d:?\d\d)?/g, 'T')
+    // syslog: May  1 10:00:00
     .replace(/\b[A-Z][a-z]{2} +\d{1,2} \d\d:\d\d:\d\d(?:\.\d+)?/g, 'T')
+    // klog, with its thread ID: E0501 10:00:00.123456  1234
     .replace(/\b([IWEF])\d{4} \d\d:\d\d:\d\d\.\d+\s+\d+/g, '$1')
+    // The port of a quoted address: "10.0.0.1:51234"
     .replace(/([\d\]]):\d{4,5}"/g, '$1:P"')
+    // etcd[1234]:
     .replace(/\[\d+\]: /g, ': ')
+    // A pointer: 0xc000123456
     .replace(/0x[0-9a-f]{6,}/g, '0x')
+    // A duration: 1.5ms
     .replace(/(?<![\w.:-])\d+(?:\.\d+)?(?:µs|ms|s|m)\b/g, 'D');
 
 /** Returns a text that is equal for similar lines: the message and error, with each word that has a digit masked. */

@@ -29,7 +29,7 @@ const getInstaller = (manager: PackageManager, { isEtcd }: { isEtcd: boolean }):
  * before their consequences. In a reason, `%` stands for the manager and `$1` for the pattern's first group.
  */
 const REASONS: readonly (readonly [pattern: RegExp, reason: string])[] = [
-  // Only dnf's second attempt counts: another transaction may have blocked the first.
+  // The scripts print "Once more, with …" before a second attempt. dnf's "Another transaction" counts only after that.
   [
     /Gave up waiting for the lock|Unable to lock database|Another transaction is in progress(?!.*Once more, with)/s,
     t`Another process on the host held the % lock for five minutes.`,

@@ -50,6 +50,7 @@ export async function setUpAlerts(context: ApplyContext, action: ActionOf<'host-
   await setUpTimer(context, NOTIFY, action, {
     folderMode: 0o755,
     secrets: [{ path: SECRET_FILE, content, mode: 0o600, ...ROOT }],
+    // With the argument `first`, the script sends the test message.
     script: 'watch.sh first',
     step: t`set up alerts`,
     what: t`alerts could not be set up`,

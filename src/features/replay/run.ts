@@ -30,7 +30,10 @@ export interface ReplayOptions extends AccessOptions, Fix {
   fallbackRelease?: string;
 }
 
-/** @throws WizardError `usage` for a host of --take-over that is not in the profile */
+/**
+ * @param reference the profile as the user named it: a saved name or a path
+ * @throws WizardError `usage` for a host of --take-over that is not in the profile
+ */
 export async function buildRequest(
   io: CommandIo,
   loaded: LoadedProfile,
@@ -55,6 +58,7 @@ export async function buildRequest(
       const newCaPassphrase = encryptCa ? await readNewPassphrase(io, profile.name, run) : undefined;
       const replay = async (context: RunContext): Promise<RunEnd> => {
         const { bootstrappedAt } = await new ClusterState(io.paths.state, profile.name).read();
+        // `skipped` names the hosts that a repair has left out.
         const { outcome, summary, skipped } = await converge({ ...request, newCaPassphrase, downloadProblem }, context);
         // The next steps are shown after the first run only.
         const isFirstRun = bootstrappedAt === undefined;
@@ -62,7 +66,8 @@ export async function buildRequest(
         const { listNextSteps } = await import('./next-steps.ts');
         return { outcome, summary: [...summary, ...listNextSteps(profile, reference)] };
       };
-      if (remediation === undefined) return replay(run);
+      const isDoctorRepair = remediation !== undefined;
+      if (!isDoctorRepair) return replay(run);
       // If only the CA blocks the doctor's fix, a CA rotation follows instead, with its own plan and confirmation.
       let findings: PreflightFinding[] = [];
       const emit: RunContext['emit'] = (event) => {

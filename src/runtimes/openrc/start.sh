@@ -2,6 +2,7 @@
 ## notify OpenRC when it is ready; with wrong settings it exits within two seconds and is restarted. The caller verifies
 ## that it joins its cluster. Arguments after those of common.sh: $3 `start` or `restart`, $4 the timeout in seconds, $5
 ## the service script. Exit codes: 70 rc-service failed, 71 no script, 72 etcd keeps exiting, 73 timeout.
+## Defines `service`, and `state` (the OpenRC state), `halt` (stops it) and `member` (the etcd process ID).
 . ./common.sh
 
 limit=$4

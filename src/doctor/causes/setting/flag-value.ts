@@ -27,8 +27,10 @@ const CIPHER_SUITES = t`etcd on HOST rejects --cipher-suites or the TLS versions
 const hasNoFileError = ({ raw }: LogLine): boolean =>
   !namesSystemError(raw) && !/no such file|cannot find the/i.test(raw);
 
+/** `invalid value "1s" for flag -election-timeout`, or `invalid value "1s" for ETCD_ELECTION_TIMEOUT` */
 const INVALID_VALUE =
   /invalid (?:boolean )?value "(?<value>[^"]{0,400})" for (?:(?:flag )?-{1,2}(?<flag>[\w-]{1,80})|(?<variable>ETCD_[A-Z0-9_]{2,80}))/;
+/** --election-timeout[100ms] should be at least as 5 times as --heartbeat-interval[100ms] */
 const ELECTION_TOO_SHORT =
   /election-timeout\[\S{1,20}\] should be at least as 5 times as -?-?heartbeat-interval\[(?<beat>\d{1,9})ms\]/;
 const WITHOUT_ADVERTISED = /-advertise-client-urls is required when -?-?listen-client-urls is set/;
@@ -72,12 +74,14 @@ function explainRefusal({ raw, host }: LogLine): Refusal | undefined {
 
 const detectRefusedValue: Check = ({ lines }) =>
   lines.flatMap((line): Observation | [] => {
+    // etcdctl's errors are about its own flags, not about a member's settings.
     const { step, sentence, ...refusal } = line.program === 'etcdctl' ? {} : (explainRefusal(line) ?? {});
     if (step === undefined) return [];
     return {
       ...citeLine(line),
       ...refusal,
       text: [...(sentence === undefined ? [] : [sentence]), quoteLine(line)],
+      // `isOwn`: the line is in etcd's own log format, and not a report by another program.
       certainty: line.isOwn ? 'proved' : 'likely',
       instructions: step,
       commands: [({ settings }) => settings],
@@ -99,6 +103,7 @@ const detectMissingAdvertiseUrls = checkSettings((member) => {
   const listen = findSetting(member, 'listen-client-urls');
   const { kind = 'default' } = findSetting(member, 'advertise-client-urls') ?? {};
   if (listen === undefined || listen.kind === 'default') return [];
+  // `isSettingGiven` also counts a value that a pasted text shows only as a variable.
   const isAdvertiseSet = kind !== 'default' || isSettingGiven(member, 'advertise-client-urls');
   if (isAdvertiseSet) return [];
   return [t`${formatSetting(listen)}, but --advertise-client-urls is not set`];
@@ -160,6 +165,7 @@ export const flagValue: Cause = {
   family: 'setting',
   title: t`A setting has an invalid value, or a related setting is missing`,
   explanation: t`The value is malformed or out of range: a number with a unit, an unknown option or a list where only one value is allowed. Or two settings conflict: --listen-client-urls requires --advertise-client-urls, and --election-timeout must be at least five times --heartbeat-interval, with the same values on all members.`,
+  // In a `summary`, HOST is the host that logged the line, and $1 and $2 are the pattern's groups.
   patterns: [
     {
       match: /invalid (?:boolean )?value (?<value>"[^"]{0,400}") for (?:flag )?(?:ETCD_|-{1,2})(?<flag>[\w-]{1,80})/,
@@ -303,6 +309,8 @@ export const flagValue: Cause = {
   instructions: t`Correct that setting, then start etcd.`,
   commands: [({ settings }) => settings, 'etcd --help'],
   fixedBy: 'replay',
+  // `doctor --fix` moves aside a systemd drop-in that has such a line.
   unitDirectives: /^ExecStart$/,
+  // '…' stands for the default instructions above.
   remedies: { ...SETTING_REMEDIES, profile: { instructions: ['…', t`In the profile, it is under etcd.extraArgs.`] } },
 };

@@ -47,11 +47,13 @@ export function editSettings(
   if (member.manualStart && !member.configFile) return { sentences: [], commands: [], paths: [] };
   const sections = new Set<string>();
   const edits = [...settings].map(([flag, value]) => {
+    // An empty variable leaves the default in effect, but has a place in a file, and is edited there.
     const isGiven = (findSetting(member, flag)?.kind ?? 'default') !== 'default' || member.resources?.places[flag];
     const edit = isGiven
       ? replaceValue(member, flag, value, earlier.get(flag))
       : addSetting(member, flag, value, sections);
-    if (edit === undefined || !PLAIN_VALUE.test(value) || member.container?.tool !== undefined)
+    const isDockerOrPodman = member.container?.tool !== undefined;
+    if (edit === undefined || !PLAIN_VALUE.test(value) || isDockerOrPodman)
       throw new NoStepsError(
         t`${member.name} needs ${flag}=${value}, but its configuration could not be edited safely.`,
       );
@@ -85,8 +87,8 @@ function replaceValue(member: MemberEvidence, flag: string, value: string, writt
   const place = member.resources?.places[flag];
   const setting = findSetting(member, flag);
   if (place === undefined) return undefined;
-  // If the text in the file differs from the effective value and has no variable, the value continues after a space or on the next line. It cannot be
-  // replaced safely then.
+  // If the text in the file differs from the effective value and has no variable, the value continues after a space or
+  // on the next line. It cannot be replaced safely then.
   if (place.value !== (setting?.value ?? '') && !/[$%]/.test(place.value)) return undefined;
   const { path, name, separator, quote, lead = '' } = place;
   if (setting?.kind === 'config-file') {
@@ -105,8 +107,8 @@ function replaceValue(member: MemberEvidence, flag: string, value: string, writt
 const getSection = (flag: string): string => `${flag.startsWith('peer-') ? 'peer' : 'client'}-transport-security`;
 
 /**
- * Whether a new setting can go before this one. In the middle of a line, it would land inside the quotes of
- * "--flag=value".
+ * Whether a new setting can go before this one: it must begin its line, or have at most its value in quotes. Before
+ * "--flag=value" in the middle of a line, the new setting would land inside the quotes.
  */
 const canPrecede = (place: SettingPlace | undefined): boolean =>
   place !== undefined && (place.lead !== undefined || place.separator.endsWith(place.quote));
@@ -143,8 +145,8 @@ function addSetting(member: MemberEvidence, flag: string, value: string, section
 }
 
 /**
- * Inserts a setting before an existing one: on a line of its own, or within a command line. `lead` is what starts that
- * line.
+ * Inserts a setting before an existing one: on a line of its own, or within a command line. `lead` is the text before
+ * the existing setting, such as indentation, "- " or "export ". It is undefined in the middle of a line.
  */
 function addBefore(
   { path, lead, name }: SettingPlace,
@@ -154,10 +156,13 @@ function addBefore(
   const isFlag = name.startsWith('-');
   const quote = /["']$/.exec(lead ?? '')?.[0] ?? '';
   const isListItem = lead?.includes('-') === true;
+  // A variable, a YAML key or a list item gets a new line with the same lead.
   if (lead !== undefined && (!isFlag || isListItem)) {
+    // An indented variable may be part of a larger statement, which a new line could break.
     if (!isFlag && /^\s/.test(lead)) return undefined;
     return { path, expression: `s|^${lead}${name}|${lead}${setting}${quote}\\n&|` };
   }
+  // Only a flag can be added within a line. Inside quotes or in a pod's manifest, a space would not separate it.
   if (!isFlag || quote !== '' || manager?.kind === 'static-pod') return undefined;
   return { path, expression: `s|${name}|${setting} &|` };
 }

@@ -27,9 +27,10 @@ import {
 } from './directive-names.ts';
 import { findUnmatchedQuote } from './script.ts';
 
+/** Lets a value be reported like a directive: the builders of notes quote `name`. */
 const toName = (value: Value) => ({ ...value, name: value.text });
 
-/** Reports a value that is not one of the space-separated `choices`. */
+/** Reports a value that is not one of the space-separated `choices`. One with a variable ($) cannot be judged. */
 function checkChoice(source: Source, value: Value | undefined, choices: string): Note[] {
   if (value === undefined || value.text.includes('$') || toWords(choices).includes(value.text.toLowerCase())) return [];
   return [checkSpelling(source, toName(value), toWords(choices)) ?? notAllowed(toName(value))];
@@ -39,6 +40,7 @@ function checkChoice(source: Source, value: Value | undefined, choices: string):
 function checkBackslash(directive: ConfigDirective): Note[] {
   const last = directive.values.at(-1);
   const word = last ? toName(last) : directive;
+  // A note's `splices` are the edits that correct the mistake.
   return word.name === '\\' ? [{ ...notAllowed(word), splices: replace(word, '') }] : [];
 }
 
@@ -63,6 +65,7 @@ function checkStructure(source: Source, quotes: string): Note[] | undefined {
   const open = findOpenString(source, all, quotes);
   if (open !== undefined) {
     const close = source.text.indexOf(source.text.charAt(open.start), open.end);
+    // The string spans lines if the next quote ends a word. Otherwise it is never closed.
     return close >= 0 && /[\s;]/.test(source.text.charAt(close + 1)) ? [] : [unmatchedQuote(source, open.start)];
   }
   return unmatchedAt === undefined ? undefined : [refused(unmatchedAt, t`A bracket is unmatched.`)];
@@ -77,12 +80,13 @@ const NGINX_PLACES: [RegExp, RegExp][] = [
   [/^(?:proxy|grpc)_|^access_log$/, /^(?:http|stream|mail|server|location|if|limit_except)$/],
 ];
 
-function isMisplacedInNginx({ key, parent, open }: ConfigDirective, isMainFile: boolean): boolean {
+function isMisplacedInNginx({ key, parent, open: braceAt }: ConfigDirective, isMainFile: boolean): boolean {
   const block = parent?.key ?? '';
   // The top level of a partial file is not known, because another file may include it anywhere.
   if (block === '' && !isMainFile) return false;
   // `server` without a block belongs in an upstream. With a block, it is a virtual server.
-  if (key === 'server') return open === undefined ? block !== 'upstream' : !/^(?:http|stream|mail)$/.test(block);
+  if (key === 'server') return braceAt === undefined ? block !== 'upstream' : !/^(?:http|stream|mail)$/.test(block);
+  // For HTTP these two belong in a location, not directly in `http` or in one of its servers.
   if (/^(?:proxy|grpc)_pass$/.test(key) && (block === 'http' || parent?.parent?.key === 'http')) return true;
   return NGINX_PLACES.some(([name, blocks]) => name.test(key) && !blocks.test(block));
 }
@@ -121,6 +125,7 @@ export const checkNginx = parseOnce((source): Note[] => {
     notes.push(...checkNginxValue(source, each));
     isContinued = each.open === undefined && !each.hasSemicolon;
     const next = all[index + 1];
+    // The semicolon is certainly missing if the block changes or a known directive follows.
     const isEnded = next?.parent !== each.parent || NGINX_DIRECTIVES.includes(next?.key ?? '');
     if (isContinued && each.key !== '\\' && isEnded)
       notes.push({ ...missing(each.end, ';'), splices: append(each.values.at(-1) ?? each, ';') });
@@ -163,6 +168,7 @@ const HAPROXY_FORBIDDEN = new Map([
 
 function checkHaproxyLine(source: Source, line: ConfigDirective, section: string): Note[] {
   const [first] = line.values;
+  // The line is searched without its trailing comment.
   const quote = findUnmatchedQuote(
     source.text.slice(line.start, getLineSpan(source, line.start).end).replace(/#[^"]*$/, ''),
   );
@@ -172,6 +178,7 @@ function checkHaproxyLine(source: Source, line: ConfigDirective, section: string
   if (HAPROXY_FORBIDDEN.get(line.key)?.test(section)) return [notAllowed(line)];
   if (line.key === 'mode') return checkChoice(source, first, 'http tcp log spop health');
   if (line.key === 'timeout' && first) return [checkSpelling(source, toName(first), TIMEOUTS) ?? []].flat();
+  // In a `peers` section, a server line may have no address, so its options cannot be told apart by position.
   return /^(?:default-)?server$/.test(line.key) && section !== 'peers' ? checkServerOptions(source, line) : [];
 }
 
@@ -184,10 +191,12 @@ function checkBackendName(source: Source, { key, values: [name] }: ConfigDirecti
   // The typo may also be in the definition. Without a similar name, another file may define the backend.
   const similar = backends.find((each) => checkSpelling(source, { ...name, name: each }, [name.text]));
   const note = refused(name.start, t`"${name.text}" is not defined.`, similar ? replace(name, similar) : undefined);
+  // The kind "unseen" says only that the doctor cannot see the backend, not that HAProxy refuses the file.
   return [similar ? note : { ...note, kind: 'unseen' }];
 }
 
 export const checkHaproxy = parseOnce((source): Note[] => {
+  // The parser also splits at braces and semicolons, but in HAProxy only the first word of a line is a keyword.
   const lines = parseDirectives(source).all.filter(
     ({ start }) => source.text.slice(getLineSpan(source, start).start, start).trim() === '',
   );
@@ -201,6 +210,7 @@ export const checkHaproxy = parseOnce((source): Note[] => {
     // After "defaults", a backslash becomes the section's name.
     if (line.key !== 'defaults') notes.push(...checkBackslash(line));
     notes.push(...checkHaproxyLine(source, line, section));
+    // A keyword before the first section is reported only if the text has a backend: otherwise it may be an excerpt.
     if (section === '' && backends.length > 0 && HAPROXY_KEYWORDS.includes(line.key)) notes.push(notAllowed(line));
   }
   return [...notes, ...lines.flatMap((line) => checkBackendName(source, line, backends))];
@@ -216,11 +226,13 @@ function checkCorefileLine(source: Source, line: ConfigDirective): Note | [] {
   if (key === 'import' || parent?.parent === undefined) return [];
   if (parent.key === 'etcd') {
     if (!ETCD_PROPERTIES.includes(key)) return checkSpelling(source, line, ETCD_PROPERTIES) ?? notAllowed(line);
+    // `tls` takes at most CERT KEY CACERT, and `path` exactly one prefix.
     const isWrong = (key === 'tls' && values.length > 3) || (key === 'path' && values.length !== 1);
     return isWrong ? (checkBackslash(line)[0] ?? invalid(line)) : [];
   }
   // Only the plugins of a server block are checked from here on, not their own blocks or snippets.
   if (parent.parent.parent !== undefined || parent.key.startsWith('(')) return [];
+  // These properties of the etcd plugin have ended up outside its block.
   if (/^(?:path|endpoint|credentials)$/.test(key)) return notAllowed(line);
   if (key === '\\' && getLead(source, line.start).includes('}')) return [];
   return checkBackslash(line)[0] ?? checkSpelling(source, line, COREDNS_PLUGINS) ?? [];
