@@ -199,6 +199,7 @@ function registerSecretsInArguments(argv: readonly string[]): void {
  */
 function registerLogins(list: string): void {
   for (const each of list.split(',')) {
+    // An image with a digest, such as etcd:3.6.8@sha256:…, only looks like a login.
     registerSecret(/^(?:[a-z][a-z0-9+.-]*:\/\/)?[^\s:/@]*:(?!\/\/)(.+)@(?!sha\d)[^@]*$/is.exec(each)?.[1]);
   }
 }

@@ -24,6 +24,7 @@ export function startEmbedded(app: Router, { members, leaveAfter, fault }: Extra
   const { signal } = app.options;
   const stop = new AbortController();
   const onReady = (source: HealthSource) => {
+    // `tried` is the sandbox of `try`. `announced`: the user asked to be told its fault from the start.
     if (!stop.signal.aborted) return showSandbox(app, { source, isFaultRevealed: source.tried?.announced });
     // The cluster started just as it was being stopped.
     source.close();

@@ -74,11 +74,13 @@ function dialWithPipe(
       signal?.removeEventListener('abort', giveUp);
       resolve(socket);
     };
+    // The script prints "connected" on standard error, which `onLine` receives.
     const { socket, ended } = openPipe(transport, TCP_PIPE_SCRIPT, { args: [host, String(port)], onLine });
     void ended.then((message) => {
       clearTimeout(timer);
       // With neither bash nor nc, the host cannot dial at all. The reason 2 is SSH's "connect failed".
       const hasTool = !/nc: (?:command )?not found/.test(message);
+      // With an elapsed time of 0, a message that names no known cause counts as a refusal.
       reject(new DialError(hasTool ? classifyDialFailure({ message, reason: 2 }, 0) : 'prohibited', message));
     });
   });

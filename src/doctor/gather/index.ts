@@ -66,6 +66,7 @@ export async function gatherEvidence(request: GatherRequest): Promise<Evidence> 
     peerUrl: getDialedPeerUrl(each),
   }));
   const credentials = { ...localClient?.credentials, peerCaPem: request.peerCaPem };
+  // Dials also start from these hosts. `isOnlyRouteTo` marks a transport that leads to loopback or container URLs.
   const sshTransports = new Map([...transports].filter(([, each]) => each.kind === 'ssh' || each.isOnlyRouteTo));
   // `withoutClient` is set if there are no client files. Its text is the gap to report if the members need some.
   const { withoutClient } = request;
@@ -78,9 +79,10 @@ export async function gatherEvidence(request: GatherRequest): Promise<Evidence> 
     runCheck(THIS_COMPUTER, t`DNS names`, (until) => gatherLookups(listOuterNames(members), { signal: until })),
     gatherConnections(request, runCheck, { members: targets, ...dialOptions }),
     dialOptions.skipsClient ? undefined : takeSamples(),
-    ...inspections.map(({ member }) => gatherMoreNames(member, members, { transports, part: runCheck })),
+    ...inspections.map(({ member }) => gatherMoreNames(member, members, { transports, runCheck })),
   ]);
   // Without client files, the members are sampled only after the dials have shown that no client port uses TLS.
+  // `plain` is what the port turned out to speak.
   const isLockedOut =
     withoutClient !== undefined && firstDials.some(({ port, plain }) => port === 'client' && plain === 'tls');
   const samples = dialOptions.skipsClient && !isLockedOut ? await takeSamples() : firstSamples;
@@ -166,10 +168,12 @@ function routeContainers(
  */
 function listReachedOnlyViaSsh(dials: readonly DialEvidence[], transports: ReadonlyMap<string, Transport>): string[] {
   const directDials = dials.filter(({ from, port, viaSsh }) => from === 'controller' && port === 'client' && !viaSsh);
-  const otherDials = dials.filter(({ to }) => directDials.every((each) => each.to !== to));
+  const dialsWithoutDirectRoute = dials.filter(({ to }) => directDials.every((each) => each.to !== to));
+  // A dial that failed at the stage `tcp` did not reach the member through SSH either. A URL that only the host can
+  // reach, such as a container's, has no direct route to miss.
   const isDetour = ({ to, url, viaSsh, stage }: DialEvidence) =>
     viaSsh === true && stage !== 'tcp' && !transports.get(to)?.isOnlyRouteTo?.(url);
-  return [...new Set(otherDials.filter(isDetour).map(({ to }) => to))];
+  return [...new Set(dialsWithoutDirectRoute.filter(isDetour).map(({ to }) => to))];
 }
 
 /** Lists the members' DNS names that this computer can look up. Those of containers resolve only in their network. */
@@ -237,7 +241,7 @@ const createCheckRunner =
 async function gatherMoreNames(
   member: MemberEvidence,
   members: readonly MemberEvidence[],
-  { transports, part: runCheck }: { transports: ReadonlyMap<string, Transport>; part: RunCheck },
+  { transports, runCheck }: { transports: ReadonlyMap<string, Transport>; runCheck: RunCheck },
 ): Promise<void> {
   const { name, facts } = member;
   const transport = transports.get(name);
@@ -254,7 +258,10 @@ async function gatherMoreNames(
   });
 }
 
-/** Dials all members, or after an earlier inspection only the failed and faulty ones. */
+/**
+ * Dials all members. After an earlier inspection (`before`), it dials only those that had a failed connection, and
+ * those that `before.hosts` names for another check.
+ */
 async function gatherConnections(
   { before, emit }: GatherRequest,
   runCheck: RunCheck,

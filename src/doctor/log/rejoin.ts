@@ -104,7 +104,7 @@ function stripQuoteMarks({ text, width }: Row): Row {
 
 const findFirstWord = (text: string): string => text.trim().split(' ', 1)[0] ?? '';
 
-/** Rows of one table have the same width. */
+/** Whether the row has at least four columns. Rows of one table have the same width without being wrapped. */
 const isTableRow = (row: string): boolean => row.split(/(?<=\S) {2,}(?=\S)/, 4).length > 3;
 
 /**
@@ -126,18 +126,23 @@ function joinTerminalWrapped(rows: readonly Row[]): string[] | undefined {
     !(PROGRAM_MESSAGE.test(text) && /[\w.)]$/.test(rows[index - 1]?.text ?? ''));
   // Digits are removed so that one message, repeated with other times, counts once.
   const distinctFullRows = new Set(rows.filter(isFull).map(({ text }) => text.replace(/\d/g, '')));
-  // Commands repeated with another name have the same length, and only the last one is followed by output.
-  const rowsAfterFullLines = rows.filter(
+  // Most full rows must be continued. Otherwise they may be one command, repeated with other names of the same length,
+  // of which only the last is followed by output.
+  const newLinesAfterFullRows = rows.filter(
     (row, index) => index > 0 && isFull(rows[index - 1]) && !isContinuation(row, index),
   );
-  if (width < MIN_WIDTH || distinctFullRows.size < 2 || rows.filter(isContinuation).length <= rowsAfterFullLines.length)
+  if (
+    width < MIN_WIDTH ||
+    distinctFullRows.size < 2 ||
+    rows.filter(isContinuation).length <= newLinesAfterFullRows.length
+  )
     return undefined;
   const joinedRows = joinRows(rows, isContinuation, width);
   // If a quotation still continues on the next row, the text was wrapped by an email, not by a terminal.
-  const isWrapped = joinedRows.some(
+  const isWrappedByMail = joinedRows.some(
     (text, index) => hasOpenQuote([text]) && canContinue(text, joinedRows[index + 1] ?? ''),
   );
-  return isWrapped ? undefined : joinedRows;
+  return isWrappedByMail ? undefined : joinedRows;
 }
 
 /** Whether the break is at a word boundary. Paths, URLs and flag values are split anywhere. */
@@ -174,14 +179,14 @@ function joinUnfinishedRows(rows: readonly Row[]): string[] | undefined {
       width <= MAIL_WIDTH &&
       last.length + findFirstWord(row).length >= width &&
       !PROGRAM_MESSAGE.test(row);
-    const isContinuation = pieces !== undefined && canContinue(last, row);
+    const mayContinue = pieces !== undefined && canContinue(last, row);
     const isUnfinished = (rowsSoFar: readonly string[]): boolean =>
       hasOpenQuote(rowsSoFar) ||
       isPrefixAlone(last) ||
       (/^\s?\{"/.test(row) && lacksFields(last)) ||
       isCutByTerminal(last, width) ||
       (isWrapped && isStart(rowsSoFar[0] ?? ''));
-    if (isContinuation && isUnfinished(pieces)) pieces.push(row);
+    if (mayContinue && isUnfinished(pieces)) pieces.push(row);
     else joinedRows.push([row]);
   }
   return joinedRows.length === rows.length ? undefined : joinedRows.map((pieces) => joinPieces(pieces, width));
@@ -247,8 +252,8 @@ export function joinBrokenRows(rows: readonly string[]): string[] {
   for (const [index, given] of rows.entries()) {
     const row = given.replace(QUOTE_MARKS, '');
     const last = joinedRows.at(-1);
-    // A row continues the one above if it is indented, follows trailing punctuation, reads like the middle of a sentence, or follows a full line of a
-    // mail.
+    // A row continues the one above if it is indented, follows trailing punctuation, reads like the middle of a
+    // sentence, or follows a full line of a mail.
     const isContinuation =
       last !== undefined &&
       !isConfigRow[index] &&
@@ -259,6 +264,8 @@ export function joinBrokenRows(rows: readonly string[]): string[] {
       (/^\s+\S/.test(row) ||
         /[:;,(]\s*$/.test(last) ||
         /^[a-z][\w ]*[^:=|]*$/.test(row) ||
+        // After a full line, the row must start with a lowercase word (but not "program: "), a parenthesis, a quote,
+        // a --flag, or a connection such as "10.0.11.1:2380->".
         (/^(?![\w/.-]+: )(?:[a-z("']|--\w)|^[\d.:]+->/.test(row) && isFullMailLine(rows[index - 1] ?? '', row)));
     if (isContinuation) joinedRows[joinedRows.length - 1] = `${last.trimEnd()} ${row.trim()}`;
     else joinedRows.push(row);

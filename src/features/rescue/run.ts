@@ -58,6 +58,7 @@ export async function planRescue(given: CommandIo, reference: string, options: R
     const converge: Converge = (request, context) => convergeOverSsh(io, request, options, context);
     return await planRequest(io, await buildRebuild(rescue, { salvage, interrupted }, converge), options);
   } finally {
+    // A snapshot that existed before this dry run, such as a backup, must stay.
     if (salvage.isNewFile) await rm(salvage.record.file);
   }
 }
@@ -85,6 +86,7 @@ async function checkOptions(io: CommandIo, { profile }: LoadedProfile, options: 
 
 /** The profile with the ports and folders that were last applied. The survivors still use those, whatever was edited since. */
 async function withPresentLayout(loaded: LoadedProfile, state: ClusterState): Promise<LoadedProfile> {
+  // A profile given by its path is used as it is: edits are tracked only for a saved one.
   if (!loaded.stored) return loaded;
   // Edits of addresses are kept, because the hosts may be reachable only there.
   const { applied } = await readUnappliedEdits(loaded.profile, state, isAddress);
@@ -120,9 +122,9 @@ async function rescueCluster(rescue: Rescue, converge: Converge): Promise<RunEnd
   };
 }
 
-function listFollowUps({ loaded: { profile }, reference }: Rescue, missing: readonly string[]): string[] {
+function listFollowUps({ loaded: { profile }, reference }: Rescue, goneHosts: readonly string[]): string[] {
   const additions = profile.hosts
-    .filter(({ name }) => missing.includes(name))
+    .filter(({ name }) => goneHosts.includes(name))
     .map((host) => quoteAll(['etcd-wizard', 'member', 'add', reference, host.name, '--address', host.address]));
   return [
     '',

@@ -52,6 +52,7 @@ walk() {
         *) fail "$here is a link that another account made; it is not followed" ;;
       esac
       hops=$((hops + 1))
+      ## Ends a loop of links. Linux has a limit of 40 links, too.
       [ $hops -lt 40 ] || return 1
       link=${link#*" ./$part -> "}
       case $link in /*) cd / ;; esac
@@ -61,6 +62,7 @@ walk() {
       [ "$part" = .. ] || [ "$PWD" = "$here" ] || fail "$here was exchanged for a link meanwhile"
     else
       leaf=./$part
+      ## This part is a file or does not exist, so the walk succeeds only if it is the last one.
       [ -z "$rest" ]
       return
     fi

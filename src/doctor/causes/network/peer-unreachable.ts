@@ -28,12 +28,12 @@ const PROXY_WITHOUT_MEMBERS: Pattern = {
   commands: ['curl http://MEMBER:2380/members', ({ settings }) => settings, ({ restart }) => restart],
 };
 
-const IS_GONE =
+const WORDS_FOR_GONE =
   /\b(?:deleted|removed|decommission\w*|destroyed|terminated|gone|no longer (?:exists?|there)|retired|scrapped)\b/i;
 
 /** A user writes that this host does not exist any more. */
 const isReportedGone = ({ remote }: LogLine, lines: readonly LogLine[]): boolean =>
-  remote !== undefined && lines.some(({ raw, isProse }) => isProse && IS_GONE.test(raw) && raw.includes(remote));
+  remote !== undefined && lines.some(({ raw, isProse }) => isProse && WORDS_FOR_GONE.test(raw) && raw.includes(remote));
 
 const GONE_ENDPOINT: Pattern = {
   match: /no route to host|i\/o timeout|connection refused|EHOSTUNREACH|ETIMEDOUT/,
@@ -100,9 +100,10 @@ const detectOffHosts: Check = (evidence) => {
 };
 
 /**
- * The hosts to report as unreachable over SSH. If a member of a saved cluster is stopped, these are the hosts that
- * answer neither SSH nor etcd, except those that `detectOffHosts` reports: otherwise they would be hidden as a
- * consequence of the stopped member.
+ * The hosts to report as unreachable over SSH. Usually these are the "undialed" ones, whose etcd could not be tried
+ * because its name does not resolve. If a member of a saved cluster is stopped, hosts that refuse both SSH and etcd
+ * count too ("absent"), since their failure would otherwise be hidden as a consequence of the stopped member. Hosts
+ * that are entirely silent ("off") are left to `detectOffHosts`.
  */
 const listHostsWithoutSsh = (evidence: Evidence): string[] =>
   evidence.source === 'profile' && evidence.members.some(({ notRunning }) => notRunning)

@@ -31,6 +31,7 @@ export interface FileSteps {
 /** A running etcd does not reread its CA files. Only a restart tests them, so they are installed just before it. */
 function getTime({ isDeferred, ports, isOfClient }: Installation, { member, hasNewCa }: MemberChange): Time {
   if (isDeferred) return 'deferred';
+  // `ports` lists the ports that present the file's certificate, so a CA file and a client's file have none.
   const isCaFile = ports === undefined && !isOfClient;
   return member.process !== undefined && hasNewCa && isCaFile ? 'restart' : 'first';
 }
@@ -45,6 +46,7 @@ export function planFileSteps(
   const installed = new Set<string>();
   const prepare = ({ member, installations }: MemberChange): Prepared[] =>
     installations.map((each) => {
+      // `provide` and `issue` return the name of a work file: with an existing certificate, and with a new one.
       const parts = each.certificates.map((certificate) => work.provide(certificate, member.name));
       if (each.issuance === undefined) return { ...each, parts };
       const leaf = issued.get(each.issuance) ?? work.issue(each.issuance, member);
@@ -104,6 +106,8 @@ export function assemble(
  * The step that installs a member's files. It tests the member afterward, and puts the files back if anything fails.
  */
 function installOnHost(change: MemberChange, files: readonly Prepared[], record: HostRecord, cluster: Cluster): Step {
+  // The three lists of paths are about `commands`: what they create, whose owner or mode they change (`opened`), and
+  // what they may rewrite (`renewed`).
   const { member, commands, created, opened, renewed, summary } = change;
   const host = member.name;
   const listPaths = (exists: boolean) => files.flatMap(({ target }) => (target.exists === exists ? target.path : []));

@@ -1,5 +1,10 @@
+## Decides which alerts begin or end. watch.sh runs it on every host, and sets `me` (the member name of this host),
+## `cluster` and `now` (epoch seconds). watch-evaluate.ts describes the input and output lines, and the ranks.
+## The id of a problem is "KIND NAME". Lines with two hash marks, like this one, do not reach the hosts.
+## `speaker` is the host that sends new alerts about the cluster: the first one with the highest rank.
 
 BEGIN { speaker = me }
+## Records that this run has found the problem.
 function find(id, detail) { if (!(id in found)) order[++count] = id; found[id] = detail }
 # Who reports the recovery: the host that sent the alert, or another one that has been up since.
 function closer(id,  i) {
@@ -14,8 +19,11 @@ function isHidden(kind, name) {
   return kind == "space" && (up == "" || isFull)
 }
 function isKind(word) { return word ~ /^(@ALERT_KINDS@)$/ }
+## Joins the fields of the line, starting with field number `from`.
 function rest(from,  text, i) { for (i = from; i <= NF; i++) text = text (i > from ? " " : "") $i; return text }
 $1 == "cause" { cause[me] = rest(2) }
+## member NAME RANK HAS_LEADER VERSION PERCENT STARTED ALARM EXPIRY. EXPIRY is present only if it is near.
+## `up` lists the members that answer, `serving` those of them that have a leader, and `led` counts the latter.
 $1 == "member" {
   rank[$2] = $3; started[$2] = $7; names[++members] = $2
   if ($3 > best) { best = $3; speaker = $2 }
@@ -27,10 +35,15 @@ $1 == "member" {
   split($5, version, "."); versions[$5] = version[1] "." version[2]; patch[$5] = version[3]
 }
 $1 == "own" && isKind($2) { find($2 " " $3, rest(4)) }
+## fault MINOR FIRST FIXED SOURCE. FIRST and FIXED are patch numbers, and FIXED is "-" if there is no fix.
 $1 == "fault" {
   for (each in versions)
     if (versions[each] == $2 && patch[each] >= $3 && ($4 == "-" || patch[each] < $4) && !(("fault " each) in found)) find("fault " each, $5)
 }
+## state KIND NAME LEVEL CALM NEED WRITER SINCE, as the previous run printed it.
+## - level: until the alert is sent, it rises with each check that finds the problem, and falls with each other one.
+## - calm: the checks in a row without the problem. The alert is over when it reaches `need`.
+## - writer: the host that sent the alert, or "-" while no alert is open.
 $1 == "state" && NF == 8 && isKind($2) && ($4 $5 $6 $8) ~ /^[0-9]+$/ {
   id = $2 " " $3; known[id] = ++states; level[id] = $4; calm[id] = $5; need[id] = $6; writer[id] = $7; since[id] = $8; ids[states] = id
 }
@@ -48,6 +61,7 @@ END {
     ofMember = kind == "down" || kind == "isolated"
     # No member any more.
     if ((ofMember || kind == "expiry") && !(part[2] in rank)) continue
+    ## Only this host can see these kinds, so it reports them itself.
     isOwn = index(" disk frozen snapshot renewal diskcopy ", " " kind " ")
     if (id in found) {
       calm[id] = 0
@@ -63,11 +77,13 @@ END {
         if (isOwn || closer(id) == me) print "over", id, since[id]
         writer[id] = "-"; level[id] = 0; if (need[id] < 96) need[id] *= 2
       }
+      ## Forgets the problem. One whose `need` was raised is kept for 720 calm checks, a day, in case it returns.
       if (writer[id] == "-" && level[id] == 0 && (need[id] == 3 || calm[id] > 720)) continue
     }
     if (writer[id] == "-" && level[id] == 1 && calm[id] == 0) since[id] = now
     print "state", id, level[id], calm[id], need[id], writer[id], since[id]
   }
+  ## "works": the cluster accepts writes. "stands": it does not.
   standing = led && !isFull && !alarm["CORRUPT"] ? "works" : "stands"
   print standing, (led ? serving : up)
 }
