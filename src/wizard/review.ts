@@ -56,6 +56,7 @@ function listVersionHints(answers: Answers): Hint[] {
   const { install = 'auto', archives = [], etcdVersion } = answers;
   // The oldest etcd version that the latest kubeadm accepts.
   const { latest } = KUBEADM_MINIMUM;
+  // The official release that is installed in place of an unsuitable package, if any.
   const release = findBetterRelease(answers);
   const isVersionKnown = usesStaticPods(answers) || install === 'archive' || release !== undefined;
   if (!isVersionKnown)

@@ -32,6 +32,7 @@ export async function repairSavedClient(io: CommandIo, request: SavedRepairReque
   const host = typeof ssh === 'string' ? toConnectHost(ssh) : ssh;
   const installation = await prepareInstallation(io, { test, host, options, choose: job.choose, confirmIdentity });
   if (installation === undefined) return { kind: 'declined' };
+  // `installed` tells the next inspection about the new files, to which the client's settings do not point yet.
   const target = { ...request.target, installed: installation.change };
   const leaveEdits = async (): Promise<SavedRepairEnd> => ({
     kind: 'installed',
@@ -81,8 +82,10 @@ async function installWithConsent(
   // For a new client, the plan is shown later: the run that adds it to the profile contributes the first part.
   if (!installation.addsClient && !(await accept(plan))) return false;
   const isInstalled = await installation.install({
+    // Called only by the run that adds a new client to the profile.
     confirmPlan: (planForNewClient) =>
       isAccepted ? askToAccept(planForNewClient) : accept(joinPlans(planForNewClient, dropRestartNote(plan))),
+    // Called before the files are written. It asks only if no plan has been accepted by then.
     confirm: async () => isAccepted || accept(plan),
   });
   if (isInstalled) job.onStep({ ...step, state: 'done' });

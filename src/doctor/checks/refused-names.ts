@@ -147,6 +147,7 @@ function decideCause(refusal: NameRefusal, shared: ReadonlySet<string>): Decisio
   if (line.program === 'etcd')
     // A gRPC error in etcd's own log is from its gateway, which dials its own client port.
     return /grpc|addrConn|transport: /.test(line.raw) ? undefined : { id: 'peer-san-missing', certainty: 'likely' };
+  // routine-warnings.ts reports a client that looked for the name of another endpoint.
   return verifiesOtherEndpoint(refusal) ? undefined : { id: 'server-san-missing' };
 }
 

@@ -90,6 +90,7 @@ const listStarts = (turns: readonly Turn[]): StartAction[] => turns.flatMap(({ s
 async function applyAllAtOnce(context: ApplyContext, turns: readonly Turn[]): Promise<void> {
   const preparedTurns: Turn[] = [];
   const starts = listStarts(turns);
+  // The state that each member must come back with. It is read before any step can stop the member.
   const baselines = await rememberMembers(context, starts);
   try {
     await forEachHost(turns, async (turn) => {

@@ -148,6 +148,7 @@ export class FaultInjector {
 
   /** Replaces the client's certificate and key in both places: in the state folder and in `clientFiles`. */
   async replaceClientPair(pair: CertificatePair): Promise<void> {
+    // The state folder keeps a client's key and certificate in one file.
     await replaceFile(this.#cluster.state.clients.paths('root').cert, `${pair.keyPem}${pair.pem}`);
     await this.writePair(this.clientFiles, pair);
   }

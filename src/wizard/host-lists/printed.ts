@@ -88,10 +88,12 @@ function isListOfHosts(text: string, addresses: ReturnType<typeof findAddresses>
 /** @returns a row for each address of the line that may be a host's */
 function readRow(text: string, line: number): Row[] {
   if (/^\s*[#;]/.test(text)) return [];
+  // Every IPv4 address is kept, even an invalid one, so that a typo is reported. An IPv6 address must be usable.
   const all = findAddresses(text).filter(({ address }) => /^[\d.]+$/.test(address) || !validateAddress(address));
-  const isSetting = ({ start }: { start: number }) =>
+  const followsSettingName = ({ start }: { start: number }) =>
     NETWORK_SETTINGS.test(LAST_WORD.exec(text.slice(Math.max(0, start - 30), start))?.[1]?.split('.')[0] ?? '');
-  const hostAddresses = all.filter((each) => !isSetting(each) && !each.address.startsWith('255.'));
+  const hostAddresses = all.filter((each) => !followsSettingName(each) && !each.address.startsWith('255.'));
+  // A line with only settings, such as a gateway, still gives one row, which is listed but not proposed.
   const usable = hostAddresses.length > 0 ? hostAddresses : all.slice(0, 1);
   const ipv4Addresses = usable.filter(({ address }) => !address.includes(':'));
   // A host often has an IPv6 address beside the other one.
@@ -128,6 +130,7 @@ function selectKind(rows: readonly Row[]): Row[] {
   for (const kind of clear.flatMap(({ kinds }) => kinds)) counts.set(kind, (counts.get(kind) ?? 0) + 1);
   const count = ({ kinds }: Row) => Math.max(...kinds.map((kind) => counts.get(kind) ?? 0));
   const [best] = clear.sort((a, b) => count(b) - count(a) || Number(a.kinds[0]) - Number(b.kinds[0]));
+  // One of several addresses in a line counts only if it has the word position (`kinds[0]`) of the best row.
   return rows.filter(({ kinds, isClear }) =>
     isClear ? kinds.some((kind) => best?.kinds.includes(kind)) : kinds[0] === best?.kinds[0],
   );
@@ -182,6 +185,7 @@ export const readPrinted: ListReader = (text) => {
     .sort((a, b) => a.line - b.line)
     .map((row): ListedRecord => {
       const { address, user = '', line, isClear, kinds } = row;
+      // A row outside the main ones gets a name only if its address has the same word position as theirs.
       const name = side !== undefined && (mainSet.has(row) || kinds[0] === rows[0]?.kinds[0]) ? row[side] : undefined;
       const furtherAddresses = isClear
         ? []
@@ -202,6 +206,7 @@ export const readPrinted: ListReader = (text) => {
         ...(row.isSetting && { objection: t`a gateway or other network setting` }),
       };
     });
+  // Strays are possible hosts whose lines differ from the main rows. Many of them cast doubt on the reading.
   const strays = listed.filter((row) => liveSet.has(row) && !mainSet.has(row));
   return {
     entries: toEntries(records),
@@ -217,6 +222,7 @@ export const readPrinted: ListReader = (text) => {
   };
 };
 
+/** The start of a line, without the host's name and without IPv4 addresses. */
 const removeNameAndAddresses = (text: string, name = ''): string =>
   text
     .slice(0, 5 * NAME_DISTANCE)
@@ -240,6 +246,7 @@ function describeLines(lines: readonly string[], byLine: readonly Row[][]): (Evi
       ...readEvidence(text),
       // An address with one of etcd's ports belongs to a member.
       ...(/\d:23(?:79|80)\b/.test(text) && { groups: ['etcd'] }),
+      // An address that ends in .0 or .1 is the container network itself or its gateway, as in 172.17.0.1 on docker0.
       ...(isBridge && /\.[01]$/.test(first?.address ?? '') && { objection: t`a container network` }),
     };
   });

@@ -35,6 +35,7 @@ export function proposeHosts({ entries, scope, note, doubt }: HostList): HostPro
   const merged = scope === 'chosen' ? found : mergeRepeated(found, scope === 'survey');
   const ranked = rankAddresses(merged.map(({ addresses }) => addresses));
   const hosts = merged.map((each, index) => {
+    // `hasOpenAddress`: several addresses are equally likely, so the user has to choose one.
     const { addresses = [], hasOpenAddress = false } = ranked[index] ?? {};
     return { ...each, addresses, hasOpenAddress, host: withAddress(each.host, addresses[0]?.address) };
   });
@@ -91,8 +92,10 @@ function mergeRepeated(found: readonly MergedHost[], isSurvey: boolean): MergedH
       isIP(address) !== 0 && validateAddress(address) === undefined ? byAddress.get(address) : undefined;
     const sameName = name === undefined ? undefined : byName.get(name);
     // In a survey, one address may appear under several names. In a written list, that is a typo and is not merged.
+    // An entry without a `line` number, as from JSON or YAML, is an alias only if it or the earlier host has no name.
     const isAlias =
       isSurvey && (each.entry.line !== undefined || name === undefined || sameAddress?.host.name === undefined);
+    // The same host is listed again. An entry with `text` is one that the user can correct, so it stays separate.
     const isRepeated =
       sameAddress?.host.name === name && sameAddress?.host.ssh?.host === each.host.ssh?.host && !each.entry.text;
     const isSameHost = isAlias || isRepeated;

@@ -40,8 +40,9 @@ const listEdited = ({ edits }: ProgramChange): string[] => edits.map(({ path }) 
 
 /** Sets the change's restart command, and warns of the outage if the repair will run a restart. */
 export function planRestart(change: ProgramChange, { test, mayRestart }: FailingClient): void {
-  const { name, reload, restartEffect = '' } = test.config.program;
-  if (reload !== 'restart' || change.left.length > 0) return;
+  const { name, reload: takesEffectBy, restartEffect = '' } = test.config.program;
+  // 'restart' stands for any service, even one that can reload. Static pods and plain commands need no step.
+  if (takesEffectBy !== 'restart' || change.left.length > 0) return;
   change.restart = formatRestart(test, listEdited(change));
   if (mayRestart && chooseLoading(test, listEdited(change))?.kind === 'restart')
     change.losses.push({
@@ -107,16 +108,17 @@ const say = (message: string): string => `echo ${toWord(message)}`;
  * @param undo the undo record of the step that runs these commands
  */
 export function withConfigTest(changes: readonly string[], undo: HostUndo, { failing }: RepairEvidence): string[] {
-  const { test, sudo } = failing?.test.service ?? {};
-  if (failing === undefined || test === undefined) return [...changes];
+  // `failing.test` is the doctor's test of the client. `configTest` is the program's own command that checks its files.
+  const { test: configTest, sudo } = failing?.test.service ?? {};
+  if (failing === undefined || configTest === undefined) return [...changes];
   const { name } = failing.test.config.program;
   // This file is created if the test passes before the changes.
   const mark = toWord(locateTestMark(undo.scripts));
   const refusal = say(t`The configuration test of ${name} fails with the changes, and passed without them.`);
   return [
-    `{ ! ${sudo}${test} >/dev/null 2>&1 || ${sudo}touch ${mark}; }`,
+    `{ ! ${sudo}${configTest} >/dev/null 2>&1 || ${sudo}touch ${mark}; }`,
     ...changes,
-    `{ ${sudo}test ! -e ${mark} || ${sudo}${test} || { ${refusal}; false; }; }`,
+    `{ ${sudo}test ! -e ${mark} || ${sudo}${configTest} || { ${refusal}; false; }; }`,
   ];
 }
 
@@ -129,7 +131,7 @@ export function listProgramRestart(change: ProgramChange, undo: readonly HostUnd
   if (loading === undefined || !evidence.failing?.mayRestart) return [];
   const { title, member } = change;
   const { service, kind } = loading;
-  const { name, test, sudo } = service;
+  const { name, test: configTest, sudo } = service;
   // A program that did not run before gains nothing from its previous files.
   const putBack = kind === 'start' ? [] : undo.flatMap(({ scripts }) => scripts);
   const refusal =
@@ -140,7 +142,7 @@ export function listProgramRestart(change: ProgramChange, undo: readonly HostUnd
   const commands = [
     // The user may have stopped the service since the diagnosis.
     requireState([formatNotStoppedCheck(service)]),
-    ...(test === undefined ? [] : [`{ ${sudo}${test} || { ${say(refusal)}; false; }; }`]),
+    ...(configTest === undefined ? [] : [`{ ${sudo}${configTest} || { ${say(refusal)}; false; }; }`]),
     formatLoading(loading, daemon, putBack),
   ];
   const text = {

@@ -57,6 +57,7 @@ class Rollout {
   readonly #unconfirmed: Set<MemberChange>;
 
   constructor({ changes, restarted, records, files, cluster }: RolloutInput) {
+    // A member without a known service (`canRestart`) is not treated as stopped, although no process was seen.
     const staysStopped = (each: MemberChange) =>
       !each.member.process && !restarted.includes(each) && canRestart(each.member);
     this.#changes = changes.filter((each) => !staysStopped(each));
@@ -81,6 +82,7 @@ class Rollout {
       this.steps.push(...this.#files.install('restart', change));
       this.#restart(change, editSettings(member, settings), {
         checks: mayServe ? this.#checkOthers(change) : [],
+        // `isOut`: the member is cut off from its peers until its restart.
         hasServed: mayServe && !isOut(change) && hasQuorum !== false,
       });
     }
@@ -94,6 +96,7 @@ class Rollout {
     this.steps.push(...steps);
     for (const change of this.#changes) {
       if (!change.installations.some(({ isDeferred }) => isDeferred)) continue;
+      // From here on, health checks verify the member's certificate again.
       change.awaitsCertificate = false;
       this.#unconfirmed.add(change);
     }
@@ -142,14 +145,16 @@ class Rollout {
 
   /** Whether a quorum can form while the pending members have yet to be restarted. */
   #canFormQuorum(): boolean {
-    const isAbsent = (each: MemberChange): boolean => this.#pending.has(each) || !this.#changes.includes(each);
-    const pending = this.#voters.filter(isAbsent);
+    const isPendingOrStopped = (each: MemberChange): boolean =>
+      this.#pending.has(each) || !this.#changes.includes(each);
+    const unrepaired = this.#voters.filter(isPendingOrStopped);
     const voterCount = this.#voters.length;
     // A member that refuses the repaired peers is of no more use to their quorum than one that is out.
     const isUnavailable = (change: MemberChange): boolean => change.refusesPeers === true || isOut(change);
-    if (pending.some(({ refusesPeers }) => refusesPeers)) return pending.filter(isUnavailable).length < voterCount / 2;
+    if (unrepaired.some(({ refusesPeers }) => refusesPeers))
+      return unrepaired.filter(isUnavailable).length < voterCount / 2;
     if (evaluateQuorum(this.#cluster.evidence).hasQuorum) return true;
-    return pending.filter(isOut).length < voterCount / 2;
+    return unrepaired.filter(isOut).length < voterCount / 2;
   }
 
   /**
@@ -162,6 +167,7 @@ class Rollout {
 
   /** Gives a member that may be refused some time to rejoin. If it does, the next restart costs no quorum. */
   #allowTime(change: MemberChange): Task[] {
+    // `isSplit`: half of the voters or more refuse repaired peers.
     if (!isSplit(this.#voters) || !mayHaveQuorum(this.#voters, this.#cluster)) return [];
     // The old process may still answer at first.
     return [{ host: change.member.name, commands: ['sleep 3', this.#tryWaiting(change)] }];
@@ -191,8 +197,8 @@ class Rollout {
           return waitUntilHealthy(change, CHECK_WAIT, this.#cluster) ?? [];
         return { host: member.name, commands: [this.#tryWaiting(change), demand(checkRunning(member))] };
       }
-      // This member has yet to restart with its new files and settings, so only its process is checked. That is skipped if it is stopped or cut off (a
-      // rank below 2), or keeps crashing.
+      // This member has yet to restart with its new files and settings, so only its process is checked. That is skipped
+      // if it is stopped or cut off (a rank below 2), or keeps crashing.
       if (member.process === undefined || rankHealth(change) < 2) return [];
       if (member.process.restarts && member.sample?.healthy !== true) return [];
       return { host: member.name, commands: [demand(`test -d /proc/${member.process.pid}`)] };
@@ -206,10 +212,11 @@ class Rollout {
     const record = this.#getRecord(change);
     const { before, after, putBack: restore, undo } = record.guard({ replaced: edits.paths });
     record.markRestarted();
-    const changes = edits.commands.length > 0 ? [...edits.commands, ...after] : [];
+    const editCommands = edits.commands.length > 0 ? [...edits.commands, ...after] : [];
     const wait = canBecomeHealthy ? waitUntilHealthy(change, START_WAIT, this.#cluster) : undefined;
-    const isStart = member.process === undefined && changes.length === 0;
-    const commands = isStart ? listStartCommands(member) : listRestartCommands(member, changes, canBecomeHealthy);
+    const isStart = member.process === undefined && editCommands.length === 0;
+    // The last argument of `listRestartCommands` says whether systemctl may wait for etcd to be ready.
+    const commands = isStart ? listStartCommands(member) : listRestartCommands(member, editCommands, canBecomeHealthy);
     const start: Task[] = [{ host, commands }, ...(wait ? [wait] : [])];
     if (!canBecomeHealthy) start.push(...this.#allowTime(change));
     const putBack = [
@@ -228,8 +235,9 @@ class Rollout {
       ...(hasServed ? withFallback(start, [...putBack, report]) : start),
     ];
     const sentences = [...edits.sentences, describeStart(change, wait !== undefined)];
+    // `isLoaded` tells the undo that the member was restarted with these changes.
     const loaded: HostUndo = { ...undo, isLoaded: true, ...(update && { registration: update.registration }) };
-    if (member.manager?.kind === 'static-pod' && changes.length > 0) loaded.editsManifest = true;
+    if (member.manager?.kind === 'static-pod' && editCommands.length > 0) loaded.editsManifest = true;
     this.steps.push({ host, text: sentences.join(' '), tasks, undo: [loaded], restarts: true });
     this.#unconfirmed.add(change);
     if (wait) this.#unconfirmed.delete(change);
@@ -259,6 +267,7 @@ function listHttpsSettings({ member }: MemberChange): Map<string, string> {
   const settings = new Map([['listen-peer-urls', withScheme(member, 'listen-peer-urls', 'https')]]);
   for (const flag of ['initial-advertise-peer-urls', 'initial-cluster']) {
     const value = getSettingValue(member, flag);
+    // `places` has the settings whose place on the host is known, so that they can be edited.
     if (value.includes('http://') && member.resources?.places[flag])
       settings.set(flag, value.replaceAll('http://', 'https://'));
   }
