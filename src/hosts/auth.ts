@@ -100,6 +100,7 @@ export class Login {
           label: identity.label,
           publicKey: async () => {
             const key = await this.#pauseTimeout(() => identity.publicKey());
+            // `excludedKey` is withheld to test whether the user can log in without that key.
             return key?.getPublicSSH().toString('base64') === this.#target.excludedKey ? undefined : key;
           },
           sign: async (data, hash) => {
@@ -197,7 +198,10 @@ export class Login {
     };
     this.#password = await this.#pauseTimeout(async () => {
       if (!this.#isPasswordPreset) await this.#waitForTurn();
-      return this.#prompter.secret(question, this.#password, this.#account, this.#hasExtraPrompts);
+      // An earlier password of this login was rejected. It may still be right if it was sent with a one-time code.
+      const rejectedPassword = this.#password;
+      const mayBeRight = this.#hasExtraPrompts;
+      return this.#prompter.secret(question, rejectedPassword, this.#account, mayBeRight);
     });
     return this.#password;
   }
@@ -249,6 +253,7 @@ export class Login {
       const answers: string[] = [];
       for (const { prompt } of prompts) {
         const text = cleanLine(prompt.trim());
+        // Matches "Password:", "Password for pi@host:" and "(pi@host) Password:".
         if (/^(\([^)]*\) ?)?password( for [^:]*)?:?$/i.test(text)) answers.push((await this.#askPassword()) ?? '');
         else {
           this.#hasExtraPrompts = true;

@@ -24,6 +24,7 @@ export interface GuideChoice {
 
 /** A key that a report offers. */
 export interface GuideAction extends GuideChoice {
+  /** `f` starts a fix, `z` undoes it, and `o` asks for another cluster. */
   key: 'enter' | 'f' | 'o' | 'z' | typeof KEYS.checkAgain;
   /** Its result takes the place of this report, so going back skips it. */
   replaces?: true;
@@ -53,7 +54,7 @@ export type GuideStep =
       /** The step that going back leads to. The user has not seen it, because this work started at once. */
       skipped?: GuideStep;
       run(job: DoctorJob): Promise<GuideStep>;
-      /** The same work as another user, on the hosts that are not connected yet. */
+      /** Repeats the work with another SSH username, on the hosts that are not connected yet. */
       withUser?: ((user: string, connected: readonly string[]) => GuideStep) | undefined;
     }
   /** `next` gets no result if the user stops it. */
@@ -78,7 +79,10 @@ export type GuideStep =
       isPath?: boolean;
       next(text: string): GuideStep;
     }
-  /** `isFinal`: the result of a test. Going back leaves the guide, since its questions are answered. */
+  /**
+   * `before`: the report from before a fix, or of the previous check, for comparison.
+   * `isFinal`: the result of a test. Going back leaves the guide, since its questions are answered.
+   */
   | { kind: 'report'; report: DoctorReport; before?: DoctorReport | undefined; actions: GuideAction[]; isFinal?: true }
   /** Leaves the guide for the report on a cluster, which offers its repair. */
   | { kind: 'exit'; target: ClusterTarget; report: DoctorReport };
@@ -94,7 +98,7 @@ export interface GuideContext {
   pasted?: DoctorReport | undefined;
   /** The result of the check of the cluster. */
   checked?: Extract<GuideStep, { kind: 'exit' }> | undefined;
-  /** Asks for another cluster than the checked one. */
+  /** Asks for another cluster than the checked one. @param saved the names of the other saved clusters */
   askOther?: ((saved: readonly string[]) => GuideStep) | undefined;
   /** The client that the user has chosen. */
   program?: DoctorReport['program'];

@@ -60,6 +60,7 @@ export function chooseClientRepair(inspection: ClientInspection): ClientRepair {
  * the doctor can edit the settings, because it can then install the client's own instead.
  */
 function hasWorkingFiles({ fixes, trial, isEditable }: ClientFixes): boolean {
+  // `isInstalled`: the fix names files that a saved cluster has just installed.
   if (fixes.some((fix) => fix.isInstalled)) return true;
   if (fixes.some(changesFiles) || (isEditable && fixes.some(findBorrowedIdentity))) return false;
   // `trial` is a test with all fixes applied. It has connected, or has found no further fault.
@@ -73,6 +74,7 @@ const FILE_CHECKS = ['files', 'roles', 'key', 'protocol', 'chain', 'dates', 'cli
 function findFixableTest({ diagnosis: { findings, client }, tests }: ClientInspection): FixableTest | undefined {
   const hasFileFault = client?.checks.some(({ id, state }) => state === 'failed' && FILE_CHECKS.includes(id));
   const test = tests.find((each) => listFailures(each).some(({ id }) => id === findings[0]?.id));
+  // `localMember`: nothing listens at the client's endpoint, so the etcd on its own host was tested instead.
   const needsFilesForLocalMember =
     test && listFailures(test).some(({ probe, needsFiles }) => probe.localMember && needsFiles);
   // In a finding's hosts, '' stands for the client's side.
@@ -94,7 +96,8 @@ export const isFaultOnMember = (inspection: ClientInspection): boolean =>
   chooseClientRepair(inspection).kind === 'none' && listSureFailures(inspection).some(({ isOnServer }) => isOnServer);
 
 /**
- * Whether the client's command runs in a container, and shows no fault of its own. That container is often a member's.
+ * Whether the client's command runs in a container, and shows no fault of its own. That container is often a member's,
+ * so the doctor's guide offers to check its host next.
  */
 export const isHiddenInContainer = (inspection: ClientInspection): boolean =>
   inspection.tests.some(({ isInContainer }) => isInContainer) &&

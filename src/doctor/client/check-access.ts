@@ -58,6 +58,7 @@ export const checkDates: ClientCheck = (test, probe) => {
 
 export const checkAccepted: ClientCheck = (test, probe) => {
   if (!isSecure(probe)) return 'irrelevant';
+  // The client may have a certificate that the doctor cannot read, such as one given inline or inside a container.
   if (test.files.certificate === undefined && isUnread(test.config, 'certificate', 'key')) return 'skipped';
   if (!mayBeRefused(probe)) return undefined;
   const { program, ignored } = test.config;
@@ -65,6 +66,7 @@ export const checkAccepted: ClientCheck = (test, probe) => {
   const fix = provideCertificate(test, probe);
   if (certificate !== undefined) {
     const failure = explainRefusal(test, probe, certificate);
+    // Without a failure, the certificate looks fine, but no answer from etcd has confirmed that.
     if (failure !== undefined) return { setting: test.config.certificate, fix, ...failure };
     return 'skipped';
   }
@@ -107,6 +109,7 @@ function explainRefusal(
       fact: t`Its extended key usage includes ${leaf.extendedKeyUsage?.join(', ')}, but not clientAuth.`,
     };
   const issuer = shortenName(leaf.issuer);
+  // The port names the CAs that it accepts, and none of them signed a certificate in this file.
   if (!isAcceptable(file, probe)) {
     const intermediateFile = listCaFiles(test).find(
       (each) => each.certificates.some(({ subject }) => subject === leaf.issuer) && isAcceptable(each, probe),
@@ -220,6 +223,7 @@ export const checkRequest: ClientCheck = (test, probe) => {
     fix: fixServer(test, advice),
   });
   const [leaf] = port.chain;
+  // A 404 means that the gateway is turned off, which the next case reports.
   if (api === 'gateway' && status !== 404 && port.asksCertificate && leaf && !hasUsage(leaf, 'clientAuth'))
     return {
       ...blameServer(
@@ -284,6 +288,7 @@ export const checkLimits: ClientCheck = (test, probe) => {
       fix: providePkcs8(test),
     };
   const [leaf] = isVerified(test, probe) ? port.chain : [];
+  // The name or IP address that the client expects in the server's certificate.
   const address = endpoint.name ?? '';
   const isListed = leaf !== undefined && (leaf.dnsNames.includes(address) || acceptsCommonName(test, leaf, address));
   if (limits.ignoresIpSans && leaf !== undefined && isIP(address) !== 0 && !isListed)
@@ -320,6 +325,7 @@ function explainCommonName(test: ClientTest, probe: Probe): Failure {
     id: 'auth-permission-denied' as const,
     title: t`etcd’s JSON gateway rejects ${config.program.name}’s certificate`,
   };
+  // Limiting a client to key prefixes is what turns authentication on in a saved cluster.
   if (cluster?.limitedClients?.length && !config.hasLogin) {
     const { reason, advice } = explainLimitedGateway(cluster.name, cluster.limitedClients);
     return { ...failure, fact: reason, fix: { words: advice } };

@@ -28,7 +28,7 @@ export interface Situation {
   remotes: readonly string[];
   /** Undefined: not known. */
   holds(need: Need): boolean | undefined;
-  /** What would show whether a need holds. Absent if a step that lacks it fails without harm. */
+  /** How the user can find out whether a need holds. Absent if the step does no harm when the need is unmet. */
   getCheck(need: Need): Check | undefined;
 }
 
@@ -122,6 +122,7 @@ function isAlone({ evidence }: NeedContext): boolean | undefined {
 /** Whether a blamed member may run in a container: it does, or neither an init system nor a process is known. */
 function mayBeContainer({ evidence, blamed }: NeedContext): boolean {
   const members = evidence.members.filter(({ name }) => blamed.length === 0 || blamed.includes(name));
+  // The source `lines` is a pasted log. Only the service manager that it shows is known then.
   if (evidence.source === 'lines' || members.length === 0) return !isInitName(evidence.manager?.kind);
   return members.some(
     ({ container, manager, process }) => container !== undefined || !(isInitName(manager?.kind) || process),
@@ -148,6 +149,7 @@ const NEEDS: Readonly<Record<Need, NeedRule>> = {
   alone: { holds: isAlone, check: checkMembers },
   'writes-ignored': { holds: ({ evidence }) => evidence.members.some(({ sample }) => sample?.ignoresWrites) },
   'no-release-fault': {
+    // A suspect release is not proved to be at fault, so the result is unknown instead of false.
     holds: ({ suspectReleases }) => suspectReleases.length === 0 || undefined,
     check: checkRelease,
   },
@@ -192,8 +194,8 @@ export function selectSteps(steps: readonly RemedyStep[], { holds, getCheck }: S
       // blame.
       const isHarmful = step.needs.some((need) => getCheck(need) !== undefined);
       const needs: readonly Need[] = isHarmful ? ['no-release-fault', ...step.needs] : step.needs;
-      // While a faulty release may be to blame, only the first sentence of each check is shown: the procedure after it
-      // would be wrong.
+      // While a faulty release may be to blame, only the first entry of each check's `words` is shown: the procedure
+      // after it would be wrong.
       const isReleaseSuspect = needs.includes('no-release-fault') && holds('no-release-fault') === undefined;
       const checks = needs.flatMap((need) => {
         const check = holds(need) === undefined ? [getCheck(need)?.[kind] ?? []].flat() : [];

@@ -5,11 +5,12 @@
 
 import { restoreCase } from './typos.ts';
 
-const KEYS = '(?:level|ts|caller|msg|message|severity)';
+/** The keys with which a log line in JSON may begin. */
+const LOG_KEYS = '(?:level|ts|caller|msg|message|severity)';
 
 /** A string in JSON with a JSON line of etcd in it: exports of Grafana, Loki, Filebeat, Ansible and journald. */
-const IN_JSON = new RegExp(`"((?:[^"\\\\]|\\\\.)*?\\{\\\\+"${KEYS}\\\\+":(?:[^"\\\\]|\\\\.)*)`);
-const HAS_ESCAPED_JSON = new RegExp(`\\{\\\\+"${KEYS}\\\\+":`);
+const IN_JSON = new RegExp(`"((?:[^"\\\\]|\\\\.)*?\\{\\\\+"${LOG_KEYS}\\\\+":(?:[^"\\\\]|\\\\.)*)`);
+const HAS_ESCAPED_JSON = new RegExp(`\\{\\\\+"${LOG_KEYS}\\\\+":`);
 /** docker's and journald's JSON is left for read.ts, which also takes the host's name from it. */
 const DOCKER_OR_JOURNAL_JSON = /^\{.{0,4000}"(?:log|MESSAGE)" ?:/;
 /** Exports can be nested. */
@@ -48,8 +49,11 @@ const ONLY_TEXT = /^\s*(?:"[\w@.-]{1,40}"\s?:\s?)?"((?:[^"\\]|\\.)*)",?\s*$/;
 /** The line beside its labels, as log stores export it; a program's own JSON also has a level or an error. */
 const EXPORT_FORMATS: readonly RegExp[] = [
   ONLY_TEXT,
+  // {"labels":{…},"line":"TEXT"}
   /^\s*[{[].*?"(?:line|_raw|@message|textPayload)"\s?:\s?"((?:[^"\\]|\\.)*)"/,
+  // {"host":"pi1","message":"TEXT"}, without a level or an error
   /^\s*[{[](?!.*"(?:level|severity|error|err|errorCode)"\s?:).*?"(?:message|msg)"\s?:\s?"((?:[^"\\]|\\.)*)"/,
+  // Loki's pair of a timestamp and a line: ["1700000000000000000","TEXT"]
   /\["\d{10,19}",\s?"((?:[^"\\]|\\.)*)"\]/,
 ];
 
@@ -61,6 +65,7 @@ function readField(text: string): string {
   if (OWN_JSON.test(text)) return text;
   for (const form of EXPORT_FORMATS) {
     const [, line = ''] = form.exec(text) ?? [];
+    // A single word is not taken for a log line.
     if (line.includes(' ')) return unquote(line);
   }
   if (!text.includes('\\"')) return text;
@@ -107,8 +112,9 @@ function readCell(text: string): string {
 /** Python prints JSON with single quotes; a shell's `echo` removes the double ones. */
 function restoreQuotes(text: string): string {
   if (text.includes('"')) return text;
-  if (new RegExp(`\\{'${KEYS}':`).test(text)) return text.replaceAll("'", '"');
-  const [, before = '', fields] = new RegExp(`^(.*?)\\{(${KEYS}:.*)\\}?$`).exec(text) ?? [];
+  if (new RegExp(`\\{'${LOG_KEYS}':`).test(text)) return text.replaceAll("'", '"');
+  // A line without any quotes: {level:warn,msg:slow request}
+  const [, before = '', fields] = new RegExp(`^(.*?)\\{(${LOG_KEYS}:.*)\\}?$`).exec(text) ?? [];
   if (fields === undefined) return text;
   const pairs = fields.replace(/\}$/, '').split(/,(?=[a-z][\w-]{0,40}:)/);
   return before + JSON.stringify(Object.fromEntries(pairs.map((each) => each.split(/:(.*)/s).slice(0, 2))));

@@ -14,6 +14,7 @@ import type { ClusterView, HostView } from '../../plan/view.ts';
 /**
  * Stops the plan if a joining host has an older minor version than the others. A member that leaves does not count: without it,
  * etcd raises the cluster's version to that of the others.
+ * @param command the command of this member change, which the user is told to run again
  */
 export function checkJoiningVersion(cluster: ClusterView, command: string): Findings {
   const joining = cluster.hosts.filter(({ name }) => cluster.input.allowed.joining?.includes(name));
@@ -25,6 +26,7 @@ function checkVersion(cluster: ClusterView, joining: HostView, command: string):
   // A host that already serves requests has joined in an earlier run.
   if (joining.version === undefined || input.observed?.serving.includes(joining.name)) return [];
   const { name, version } = joining;
+  // A `newcomer` joins in this run too, or gets its data replaced, so its version says nothing about the cluster.
   const memberVersions = hosts.filter((view) => view !== joining && !view.newcomer).map(getPresentVersion);
   if (canJoin(version, memberVersions, input.observed?.storageVersion)) return [];
   const [oldest = ''] = memberVersions.filter((each) => each !== undefined).sort(compareVersions);
@@ -49,6 +51,7 @@ function adviseOfficialRelease(cluster: ClusterView, joining: HostView, version:
   // An upgrade needs every host of the profile to be a working member, so one that is leaving or half added is removed first.
   const hasBegunToJoin = input.state.operations?.some(({ members }) => members.includes(name));
   const isListed = findListed(input.observed?.members ?? [], member) !== undefined;
+  // The name of a member that has never started is empty.
   const memberToRemove = leaving?.name || (hasBegunToJoin || isListed ? name : undefined);
   const { user, port } = host.ssh;
   const address = port === undefined ? host.address : `${formatUrlHost(host.address)}:${port}`;

@@ -88,6 +88,7 @@ async function unpack(
       ...replaced.map((path) => t`${cleanLine(path)} is not on this computer. The profile will use the packed copy.`),
       ...(packed.isUpdate ? [t`It replaces this computer’s older profile and state. Copies of both are kept.`] : []),
     ],
+    // The question refers to `lines`, which say that the old CA signs until all members trust the new one.
     ...(isOtherCaSigning && { consent: t`Allow that CA to sign until then?` }),
     advice: [],
     snapshot: findKitSnapshot(file.path),

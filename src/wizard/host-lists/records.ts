@@ -60,7 +60,8 @@ const SHARED_TITLES = ['server', 'node', 'machine', 'host'];
 
 export function toEntries(records: readonly ListedRecord[]): ListEntry[] {
   const [first, second] = records;
-  // An address that all hosts have, such as a group's `bind_address`, belongs to none of them.
+  // An address that all hosts have, such as a group's `bind_address`, belongs to none of them. It stays if the
+  // record has no other address.
   const addressTitles = Object.keys(first?.record ?? {}).filter(
     (title) => findAddresses(first?.record[title] ?? '').length > 0,
   );
@@ -75,7 +76,7 @@ export function toEntries(records: readonly ListedRecord[]): ListEntry[] {
   );
 }
 
-function toEntry({ record, line, groups = [], ...known }: ListedRecord): ListEntry {
+function toEntry({ record, line, groups = [], ...listEvidence }: ListedRecord): ListEntry {
   const { host, addresses } = toListedHost(record);
   const described = Object.entries(record).flatMap(([title, text]) => (isEvidenceTitle(title) ? [text] : []));
   const roles = (readField(record, 'groups') ?? '').split(/[,;|+]/).map((each) => each.trim());
@@ -83,7 +84,8 @@ function toEntry({ record, line, groups = [], ...known }: ListedRecord): ListEnt
   return {
     host,
     line,
-    evidence: { ...evidence, addresses, groups: [...roles.filter(Boolean), ...groups], ...known },
+    evidence: { ...evidence, addresses, groups: [...roles.filter(Boolean), ...groups], ...listEvidence },
+    // A name without a letter, such as a row number, is no loss. U+FFFD is a letter that a wrong encoding has damaged.
     hasUnusableName: host.name === undefined && /[\p{L}\ufffd]/u.test(readName(record) ?? ''),
     note: describeIgnored(record, host),
   };
@@ -123,6 +125,7 @@ function readJump(record: HostRecord): string | undefined {
     /ProxyCommand[= ]\s*ssh (?:-q )?(?:(\w[\w.@-]*) (?:-q )?)?-W %h:%p(?: -q)?(?: (\w[\w.@-]*))?\s*(?:-o|$)/i.exec(
       options,
     ) ?? [];
+  // These titles are k0sctl's `ssh: { bastion: { address, user, port } }` after `flatten`.
   const { sshbastionaddress: address, sshbastionuser: user, sshbastionport: port } = record;
   const bastion = address && `${user ? `${user}@` : ''}${address}${port ? `:${port}` : ''}`;
   return readField(record, 'jump') ?? proxyJump ?? hostBeforeFlag ?? hostAfterFlag ?? (bastion || undefined);
@@ -135,7 +138,8 @@ function toListedHost(record: HostRecord): { host: ListedHost; addresses: Listed
     .map(trimAddress)
     .filter((each) => each.includes('.') && isDnsName(each));
   const isTarget = (value: string) => isIP(trimAddress(value)) !== 0 || isDnsName(trimAddress(value));
-  // The field "login" is the address for SSH. Without it, `address` is used, which is what KubeKey means by that key.
+  // The field "login" is the address for SSH. Without it, `address` is used, which is what KubeKey means by that key,
+  // or else a public address under `ipv4`. etcd may still get a private address from another column.
   const sshAddress =
     readField(record, 'login', isTarget) ??
     [record.address ?? ''].find((each) => isIP(each) !== 0) ??
@@ -149,15 +153,17 @@ function toListedHost(record: HostRecord): { host: ListedHost; addresses: Listed
   const otherAddresses = Object.entries(record).flatMap(([key, text]) =>
     isAddressTitle(key) ? findLabeledAddresses(text) : [],
   );
-  // Ansible connects to the host's name, whatever its other variables are.
-  const mainAddress =
+  // Ansible connects to the host's name (`inventoryhostname`), so that name outranks `otherAddresses`.
+  const statedAddress =
     etcdAddress ?? sshAddress ?? addressAsName ?? mistypedLogin ?? dnsAddress ?? record.inventoryhostname;
   const address =
-    etcdAddress ?? trimAddress(mainAddress ?? otherAddresses[0]?.address ?? dnsNames[0] ?? listedName ?? '');
-  const mainAddresses =
-    mainAddress === undefined
+    etcdAddress ?? trimAddress(statedAddress ?? otherAddresses[0]?.address ?? dnsNames[0] ?? listedName ?? '');
+  // The addresses among which addresses.ts may choose. It ranks the `secondary` ones below these.
+  const primaryCandidates =
+    statedAddress === undefined
       ? otherAddresses
       : findLabeledAddresses(etcdAddressText).filter((each) => !isUnspecified(each.address));
+  // The pattern accepts a number as a spreadsheet may write it, such as "2,222". See `readPort`.
   const port = readPort(readField(record, 'port', (value) => /^\d[\d.,' ]*$/.test(value)));
   // SSH connects to a host that is listed by its address, also if a variable gives etcd another one.
   const sshTarget = sshAddress ?? (record.inventoryhostname === undefined ? undefined : addressAsName);
@@ -180,7 +186,7 @@ function toListedHost(record: HostRecord): { host: ListedHost; addresses: Listed
     isPublicAddress(address) && findField(key) === undefined && /^\d/.test(text) ? findLabeledAddresses(text) : [],
   );
   const secondary = [...otherAddresses, ...untitledAddresses].map((each) => ({ ...each, isSecondary: true }));
-  return { host, addresses: [...mainAddresses, { address }, ...secondary] };
+  return { host, addresses: [...primaryCandidates, { address }, ...secondary] };
 }
 
 /**
@@ -202,6 +208,7 @@ function pickAddress(text: string): string | undefined {
 /** "Pi 2 (Küche)" becomes Pi-2-Kuche; undefined if nothing is left, or a letter is damaged. */
 function toMemberName(given: string): string | undefined {
   if (given.includes('\ufffd')) return undefined;
+  // Removes HTML tags and entities, such as <b> and &nbsp;.
   const title = given.replace(/<[^<>]*>|&[a-z]+;/gi, ' ').trim();
   const [word = ''] = isDnsName(trimAddress(title)) ? title.split('.') : [title];
   const name = removeAccents(word)

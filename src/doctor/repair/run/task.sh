@@ -11,6 +11,7 @@ IFS= read -r folder && IFS= read -r commands && IFS= read -r passphrase && IFS= 
 mkdir "$work/$folder" && cd "$work/$folder" || exit
 while read -r name content && [ "$name" != end ]; do printf %s "$content" | base64 -d >"$name"; done
 [ "$name" = end ] || exit 71
+## host-task.ts fills in the path of the file that holds the process ID.
 # The next run waits for this process.
 running=@RUNNING@
 { echo "$$" >"$running"; } 2>/dev/null && trap 'rm -rf "$work" "$running"' EXIT

@@ -58,6 +58,7 @@ function planHostRenewal({ input }: ClusterView, view: HostView): Action[] {
   if (wantedFiles === undefined) return planRemoval(view, t`The profile does not enable it.`);
   const staleFiles = listStaleFiles(facts, wantedFiles);
   const lastResult = readLastResult(facts.files[RENEWAL.result]?.content);
+  // The job's script on the host writes these words if Vault rejects its login.
   const hostReportsRefusal = lastResult?.state === 'failed' && lastResult.text.includes('refuses the login');
   // A login that failed this computer's test is replaced only if there is a new secret for the host. Otherwise it is only a
   // warning, so that other work can go on.
