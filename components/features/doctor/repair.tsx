@@ -136,6 +136,7 @@ function useRepair({ repair, prompts, onDone, onStopped, onFailed }: DoctorRepai
         }).finally(() => setPathQuestion(undefined));
       return repair({
         ...job,
+        // `false`: the plan is not a changed version of one that was shown before.
         acceptPlan: (plan) => job.interaction.acceptPlan(plan, false),
         askCaKey: ({ ca, problem }) =>
           ask({ title: t`Where is the key of the CA "${cleanLine(ca)}"?`, why: CA_KEY_HELP, problem, isPath: true }),
@@ -157,7 +158,7 @@ function useRepair({ repair, prompts, onDone, onStopped, onFailed }: DoctorRepai
   });
   const stop = () => {
     if (!hasBegun.current) return onStopped(false);
-    // This aborts the job but stays on the screen until the running step has ended, so that the next repair cannot
+    // `finish` aborts the job. The screen stays until the running step has ended, so that the next repair cannot
     // overlap with it.
     setStopping(true);
     finish();

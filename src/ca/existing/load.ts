@@ -60,8 +60,8 @@ export async function loadExistingCa(options: LoadOptions): Promise<ExistingCa> 
   for (const storedKey of (keyContent ?? certContent).keys)
     keys.push(
       await unlock(fileWithKey, storedKey.encrypted ? 'key' : 'plain', (passphrase) => storedKey.open(passphrase)),
-      // Several CAs may be in the file. The key selects one; without a key, the lowest of the chain is used.
     );
+  // Several CAs may be in the file. The key selects one; without a key, the lowest of the chain is used.
   const candidates = certContent.certificates;
   const { ca, key } =
     keys.length > 0

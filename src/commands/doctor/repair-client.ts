@@ -104,7 +104,7 @@ export function repairClient(
   });
 }
 
-/** Builds the options with which `repairEndpoints` starts from this client. */
+/** The first options for `repairEndpoints`. With `isGuided`, empty endpoints mean none, not ETCDCTL_ENDPOINTS. */
 export function toRepairOptions(target: ClientTarget, given: EndpointOptions, { test }: ClientFixes): EndpointOptions {
   const clientUrls = test.config.endpoints.map(({ url }) => url);
   return { ...given, endpoints: '', isGuided: true, clientArguments: formatClientArguments(target), clientUrls };
@@ -112,12 +112,13 @@ export function toRepairOptions(target: ClientTarget, given: EndpointOptions, { 
 
 /** `before` and `after` are the same object if no step has run. */
 function evaluateOutcome(before: ClientInspection, after: ClientInspection) {
-  const { state = 'unused' } = after.tests[0]?.service ?? {};
-  const failedToConnect = before !== after && isDisconnected(after) && state !== 'unused';
+  const hasServiceInUse = (after.tests[0]?.service?.state ?? 'unused') !== 'unused';
+  const failedToConnect = before !== after && isDisconnected(after) && hasServiceInUse;
   const needsUnitReload = before !== after && after.diagnosis.client?.unitReload !== undefined;
   return { before, after, isResolved: decideVerdict(after).result !== 'fails' && !failedToConnect && !needsUnitReload };
 }
 
+/** An `idle` program runs without a connection, which is a fault only if its kind always keeps one. */
 function isDisconnected({ tests: [test], diagnosis: { client } }: ClientInspection): boolean {
   if (client?.process === undefined || client.process === 'connected') return false;
   return client.process !== 'idle' || test?.config.program.staysConnected === true;
@@ -141,22 +142,22 @@ function describeEnd(before: ClientInspection, after: ClientInspection): ReportS
   const { findings, client } = after.diagnosis;
   if (test === undefined || client === undefined || findings.length > 0) return [];
   const { name, reload } = test.config.program;
-  const { result, isServed } = decideVerdict(after);
+  const { result, isServed: hasTestPassed } = decideVerdict(after);
   if (client.unitReload !== undefined)
     return [
       head('warn', t`systemd still has the previous unit. Reload it, then run the client again:`),
       command(client.unitReload),
     ];
-  if (client.process === 'connected' && isServed) return [head('ok', t`${name} is connected to etcd.`)];
+  if (client.process === 'connected' && hasTestPassed) return [head('ok', t`${name} is connected to etcd.`)];
   if (client.process === 'connected')
     return [text(t`${name} reaches etcd. Check its log to see whether its requests succeed.`)];
   const hasNewKey = test.files.key !== undefined && test.files.key.path !== before.tests[0]?.files.key?.path;
   const owner = hasNewKey ? describeKeyOwner(test) : [];
-  // The report's heading already asks the user to run the program.
-  if (reload === 'rerun' && client.isGuessed && isServed) return owner;
+  // For an unknown program (`isGuessed`), the report's heading already asks the user to run it.
+  if (reload === 'rerun' && client.isGuessed && hasTestPassed) return owner;
   if (reload === 'rerun' && result === 'works') return [text(t`Run it again: its settings work now.`)];
   if (reload === 'rerun') return [...owner, text(t`Run it again to see whether it works.`)];
-  if (test.service?.others.length) return [text(adviseRestart(test))];
+  if (test.service?.others.length) return [text(adviseRestart(test))]; // Several services use the file.
   if (client.process === undefined)
     return [...owner, text(t`The doctor cannot see the running program. Restart it, so that it loads the changes.`)];
   if (!isDisconnected(after)) return [text(t`${name} has loaded the changes. It connects when it next needs etcd.`)];
@@ -187,6 +188,7 @@ function describeStopped(test: ClientTest): ReportSection[] {
 /** The failing client during a repair. It keeps the latest test, and repeats it after steps have run. */
 export class TestedClient implements ClientUnderRepair {
   readonly transport: Transport;
+  /** The SSH login of the client's host; empty for this computer. */
   readonly login: string;
   /** The fixes that the user has to make by hand. The notes show their edits. */
   left: ClientFix[] = [];
@@ -286,16 +288,16 @@ const needsRevocations = ({ fixes }: ClientFixes): boolean =>
  */
 function needsMembers(all: ClientFixes, { caKey = [] }: EndpointOptions): boolean {
   const { test, fixes, memberFaults } = all;
-  if (test.cluster !== undefined) return false;
+  if (test.cluster !== undefined) return false; // A saved cluster provides these itself.
   if (memberFaults.some(({ id }) => isRepairable(id)) || needsRevocations(all)) return true;
   const cas = [...Object.values(test.files), ...test.nearby]
     .flatMap(({ certificates }) => certificates)
     .filter(({ isCa }) => isCa);
   const issuers = test.probes.flatMap(({ port }) => port.acceptableCas ?? []);
-  const hasKey = cas.some(
+  const hasCaKeyNearby = cas.some(
     (ca) => issuers.includes(ca.subject) && test.nearby.some(({ key }) => key?.publicKey === ca.publicKey),
   );
-  return caKey.length === 0 && fixes.some(({ needs }) => needs.ca || (needs.certificate && !hasKey));
+  return caKey.length === 0 && fixes.some(({ needs }) => needs.ca || (needs.certificate && !hasCaKeyNearby));
 }
 
 interface MemberSearch {
@@ -318,7 +320,7 @@ async function findMembers(fixes: ClientFixes, given: EndpointOptions, { transpo
   const isNeeded = needsMembers(fixes, given);
   if (given.ssh.length > 0) return { given, hint: noHint };
   if (hosts.some(isClientHost)) {
-    // This computer's members need no login.
+    // A member is on the client's own host, so it needs no consent, and on this computer no login either.
     const clientHostOptions =
       login === undefined
         ? { endpoints: urls.filter((url) => isClientHost(getUrlHost(url))).join(',') }
@@ -327,6 +329,7 @@ async function findMembers(fixes: ClientFixes, given: EndpointOptions, { transpo
     return { given: isNeeded || issuesCertificate ? { ...given, ...clientHostOptions } : given, hint: noHint };
   }
   if (!isNeeded || hosts.length === 0) return { given, hint: noHint };
+  // The members get the client's user and port. A label such as "pi@host:22" has the user if the login names none.
   const { user = /^(.+)@/.exec(login ? transport.label : '')?.[1], port } = transport.login?.ssh ?? {};
   const withMemberLogins = { ...given, ssh: hosts.map((address) => formatLogin({ address, ssh: { user, port } })) };
   const isAgreed = await job.confirm?.([explainLogins(fixes)], t`Log in to ${formatList(withMemberLogins.ssh)}?`);

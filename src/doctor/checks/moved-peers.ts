@@ -47,6 +47,7 @@ export const listMovedMembers = memoize((evidence: Evidence): MovedPeer[] =>
 );
 
 function findMove(member: MemberEvidence, evidence: Evidence): MovedPeer | undefined {
+  // `network` is set for a container with a network of its own, whose addresses are not those of the host.
   if (isInitialised(member) !== true || member.container?.network) return undefined;
   const newUrls = listConfiguredPeerUrls(member);
   // Behind NAT, the host has neither address.
@@ -74,20 +75,24 @@ interface Entry {
  * peer ports and then the logs are used instead.
  */
 function findEntry(member: MemberEvidence, evidence: Evidence): Entry | undefined {
-  const known = getMemberList(evidence);
-  const list = known.length > 0 ? known : evidence.dials.flatMap(({ etcd }) => etcd?.members ?? []);
+  const clientPortList = getMemberList(evidence);
+  const list = clientPortList.length > 0 ? clientPortList : evidence.dials.flatMap(({ etcd }) => etcd?.members ?? []);
   if (list.length === 0) return findLoggedEntry(member, evidence);
   const listed = findListed(list, member);
   if (listed === undefined) return undefined;
-  return { id: known.length > 0 ? formatMemberId(listed.id) : listed.id, peerUrls: listed.peerUrls, isLogged: false };
+  // IDs from the client port are decimal. Those from a peer port are hexadecimal already.
+  const id = clientPortList.length > 0 ? formatMemberId(listed.id) : listed.id;
+  return { id, peerUrls: listed.peerUrls, isLogged: false };
 }
 
 /** Logged entries have no names, so the member's entry is the one whose address is in its peer certificate. */
 function findLoggedEntry(member: MemberEvidence, { members }: Evidence): Entry | undefined {
   const [leaf] = member.files['peer-cert']?.certificates ?? [];
+  // `peers` are the cluster's members as each member's log last names them.
   const logged = members.flatMap(({ resources }) => resources?.peers ?? []);
   const listAt = (fits: (host: string) => boolean) =>
     logged.filter(({ peerUrls }) => peerUrls.some((url) => fits(parseUrl(url)?.host ?? '')));
+  // If an entry has one of the host's present addresses, the member has not moved away from it.
   if (leaf === undefined || listAt((host) => hasAddress(member, host)).length > 0) return undefined;
   // A certificate that also covers the new address may be shared by all members, so it identifies none.
   if (listConfiguredPeerUrls(member).some(({ host }) => isValidForHost(leaf, host))) return undefined;

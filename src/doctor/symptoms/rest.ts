@@ -62,6 +62,7 @@ export const GENERAL_SYMPTOMS: readonly Symptom[] = [
     example: 'x509: …',
     meaning: t`Go rejected a certificate or key; the line gives the reason.`,
     patterns: [
+      // The lookahead leaves the error about key usage to the rules that know it.
       { match: /^x509: (?!certificate specifies an incompatible key usage)\w/, on: 'error', certainty: 'proved' },
     ],
     isVague: true,

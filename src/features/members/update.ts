@@ -39,12 +39,14 @@ const hasMovingMember = (cluster: ClusterView): boolean => cluster.hosts.some((v
  * addresses. The rest follows in round 2, host by host, together with any restarts that other members need.
  */
 function planMove(cluster: ClusterView, view: HostView, actions: Action[]): Action[] {
+  // Another host has this member's old address. `planSwap` changes its peer URL.
   if (listDisplaced(cluster).includes(view)) return toRound(2, actions);
   const listed = findOutdatedEntry(cluster, view);
   const restartsDuringMove = cluster.serves && hasMovingMember(cluster) && actions.some(isStart);
   if (listed === undefined && !restartsDuringMove) return actions;
   const update = listed ? planUpdate(view, listed.peerUrls, listed.id) : [];
-  // In these cases the certificates are not written ahead of the member's turn.
+  // The certificates wait for the member's turn if it only restarts, if it must be stopped while its files are written,
+  // or if they do not fit its old configuration.
   if (!isMoving(cluster, view) || stopsForFiles(actions) || dropsOldSan(cluster, view, actions))
     return toRound(2, [...update, ...actions]);
   const { early, atTurn } = splitActions(view, actions);
@@ -82,6 +84,7 @@ function arrangeHost(cluster: ClusterView, view: HostView, actions: Action[]): A
 function orderTurns(cluster: ClusterView, actions: readonly Action[]): Action[] {
   const rank = (view: HostView) => {
     if (!cluster.input.observed?.serving.includes(view.name)) return 0;
+    // The member list has the new URL already, but the member still runs with its old address.
     return isMoving(cluster, view) && findOutdatedEntry(cluster, view) === undefined ? 1 : 2;
   };
   const ranks = new Map(cluster.hosts.map((view) => [view.name, rank(view)]));

@@ -3,6 +3,8 @@
 ## `marks` has, in base64, what base/secrets/keys.ts recognizes: "-----BEGIN" and OpenSSH's header; a SEQUENCE that begins with a
 ## version, for each form of its length; PKCS#5's identifier and "PRIVATE KEY-", each at three offsets.
 ## The placeholder begins like encoded PEM, so that it is not taken for a path.
+## `say KEY FIELD...` (shell-helpers.sh) prints a record of the report. A file counts as binary if it has NUL or a
+## control character that neither text nor terminal colors use.
 
 send_config() {
   if [ ! -e "$1" ]; then say refused "$1" missing
@@ -39,12 +41,14 @@ send_config() {
       ## `secret` is true between the BEGIN and END markers of a key. `encoded` is true while base64 lines continue
       ## a removed word.
       rest = $0; kept = ""
+      ## Of a line inside a key, only the indentation and the END marker stay. `kept` collects the text that stays.
       if (secret) { match(rest, /^[ \t]*/); kept = substr(rest, 1, RLENGTH) }
       while (match(rest, secret ? "END [A-Z0-9 ]*PRIVATE KEY" : "BEGIN [A-Z0-9 ]*PRIVATE KEY")) {
         kept = kept (secret ? "-----" substr(rest, RSTART, RLENGTH) : substr(rest, 1, RSTART + RLENGTH - 1))
         rest = substr(rest, RSTART + RLENGTH); secret = !secret
       }
       if (!secret) kept = kept rest
+      ## A line with only base64, perhaps before a quote or separator, continues the removed word and is removed too.
       if (encoded && kept ~ /^[ \t]*[A-Za-z0-9+\/]*=*["\047\\,; \t\r]*$/ && kept ~ /[A-Za-z0-9+\/=]/) sub(/[A-Za-z0-9+\/=]+/, "", kept)
       else kept = strip(kept)
       print kept

@@ -216,7 +216,8 @@ export const routineWarnings: Cause = {
       when: ({ level, raw }) => level !== 'fatal' && !/CipherSuites|certificate|x509/.test(raw),
     },
     { match: /^context canceled$/, on: 'error' },
-    // etcd 3.0 to 3.2 log this about their own gateway at each start.
+    // etcd 3.0 to 3.2 log this about their own gateway at each start. `program` alone would also match lines of an
+    // unknown program, which `when` excludes.
     { match: /client transport was broken/, program: ['etcd'], when: ({ program }) => program === 'etcd' },
     {
       match: /exec: \\*"(curl|wget|nc|env|bash|sh)\\*": executable file not found/,

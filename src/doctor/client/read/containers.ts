@@ -77,7 +77,7 @@ function readPodContainer(source: Source, spec: YamlNode, node: YamlNode): Manif
       host: host && [host, getText(each, 'subPath')].filter(Boolean).join('/'),
     };
   });
-  const mount = (paths: string[]) => {
+  const addMounts = (paths: string[]) => {
     // The pods of a template may run on hosts that do not have the files.
     if (/^kind: *["']?(?:Deployment|\w+Set|\w*Job)\b/m.test(source.text)) return undefined;
     // New volumes are named etcd-client-N, with numbers that are not in use.
@@ -103,9 +103,10 @@ function readPodContainer(source: Source, spec: YamlNode, node: YamlNode): Manif
     node,
     variables,
     notes,
+    // `elsewhere` is a part that may hold the TLS settings, but cannot be read here.
     elsewhere: envFrom,
     user: toUserId(getText(node, 'securityContext.runAsUser') ?? getText(spec, 'securityContext.runAsUser')),
-    container: { mounts, mount, isPod: true, hasOwnNetwork, folder: getText(node, 'workingDir') },
+    container: { mounts, mount: addMounts, isPod: true, hasOwnNetwork, folder: getText(node, 'workingDir') },
     addVariables: (settings) => addYaml(source, node, { env: settings.map(([name, value]) => ({ name, value })) }),
     expand: (value) => ({
       ...value,
@@ -170,18 +171,20 @@ function readService(source: Source, root: YamlNode, node: YamlNode): ManifestCo
   if (inherited) notes.push(unseen(inherited.start, t`${inherited.name} could not be read.`));
   // Compose merges NAME.override.yaml into NAME.yaml. The doctor only notes that it has the same service.
   const overridePattern = source.part.path?.replace(/\.ya?ml$/, '.override.*') ?? '';
+  // The offset -1 means that the text does not name this file.
   const overrideFiles = overridePattern.endsWith('*') ? openFiles(source, overridePattern, { at: -1, notes }) : [];
   const override = overrideFiles
     .flatMap((file) => listItems(readYaml(file).roots[0], 'services'))
     .find(({ key }) => key === node.key);
   if (override) notes.push(unseen(override.start, t`The doctor does not merge this file.`));
-  const mount = (paths: string[]) => addYaml(source, node, { volumes: paths.map((path) => `${path}:${path}:ro`) });
+  const addMounts = (paths: string[]) => addYaml(source, node, { volumes: paths.map((path) => `${path}:${path}:ro`) });
   return {
     node,
     notes,
     expand,
     elsewhere: inherited ?? override,
     variables: [
+      // An entry of env_file is a plain path, whose file must exist, or a map with `path`, whose file may be missing.
       ...(getChild(node, 'env_file')?.values ?? []).flatMap(({ text }) => readFile(fill(text), 'refuse')),
       ...listItems(node, 'env_file')
         .flatMap((each) => getText(each, 'path') ?? [])
@@ -191,9 +194,10 @@ function readService(source: Source, root: YamlNode, node: YamlNode): ManifestCo
     user: toUserId(fill(getText(node, 'user'))),
     container: {
       mounts: [...volumes, ...secretsAndConfigs],
-      ...(!inherited && !override && { mount }),
+      ...(!inherited && !override && { mount: addMounts }),
       hasOwnNetwork: getText(node, 'network_mode') !== 'host',
       networks: source.isFile ? { names: listNetworks(root, node), composeFolder: folder } : undefined,
+      // The image serves only to look up its default user, so it is left out if the service sets one or builds its own.
       image: getChild(node, 'user') || getChild(node, 'build') ? undefined : fill(getText(node, 'image')),
       folder: getText(node, 'working_dir'),
     },
@@ -225,6 +229,7 @@ const SWITCHES =
 export function readContainerCommand(source: Source, command: Launch & { words: Value[] }): Launch | undefined {
   const tool = findContainerTool(command.words);
   if (tool < 0) return undefined;
+  // The tool's subcommand, as in `docker run`; -1 if it has none of these.
   const verb = command.words.findIndex(({ text }, index) => index > tool && /^(?:run|create|exec)$/.test(text));
   const words = command.words.slice(Math.max(tool, verb) + 1);
   // The image is the first word that is neither an option nor its value. What follows it belongs to the program.
@@ -251,7 +256,8 @@ export function readContainerCommand(source: Source, command: Launch & { words: 
   const createsContainer =
     run !== undefined &&
     /(?:docker|podman|nerdctl|container) (?:run|create)$/.test(`${command.words[verb - 1]?.text} ${run.text}`);
-  // A variable among the options, or --volumes-from, may add mounts that are not visible here.
+  // A variable among the options, or --volumes-from, may add mounts that are not visible here. A word with a colon,
+  // such as $PWD/certs:/certs, is the value of a mount instead.
   const hasAllMounts = createsContainer && !options.some(({ text }) => /^\$[^:]*$|^--volumes-from/.test(text));
   const passedVariables = list('-e', '--env');
   const networks = list('--network', '--net').map(({ text }) => text);
@@ -278,6 +284,7 @@ export function readContainerCommand(source: Source, command: Launch & { words: 
         mount: (paths) => append(run, paths.map((path) => ` -v ${quote(`${path}:${path}:ro`)}`).join('')),
       }),
       ...(createsContainer && { hasOwnNetwork: !networks.includes('host'), networks: { names: networks } }),
+      // The image serves only to look up its default user.
       image: isDocker && user === undefined ? words[image]?.text : undefined,
       folder: findText({ fields }, ['-w', '--workdir']),
     },

@@ -10,10 +10,13 @@ import { getChild, readYaml, writeYaml, type YamlNode } from './yaml.ts';
 
 /** Turns YAML lists of arguments, such as `command` and `args`, into one command. */
 function toCommand(source: Source, lists: YamlNode[]): ShellCommand {
+  // Adds arguments after the item `anchor`.
   const insert: ShellCommand['insert'] = (added, anchor) => {
-    const lead = getLead(source, anchor.start);
-    if (/^\s*- +$/.test(lead))
-      return [{ after: anchor.end - 1, text: added.map((word) => lead + writeYaml(word)).join('\n') }];
+    const linePrefix = getLead(source, anchor.start);
+    // A block list has an item on each line (`  - --flag`), so lines with the same prefix are added below.
+    if (/^\s*- +$/.test(linePrefix))
+      return [{ after: anchor.end - 1, text: added.map((word) => linePrefix + writeYaml(word)).join('\n') }];
+    // Otherwise the list is in brackets: ["--flag", "--other"].
     const text = added.map((word) => `, ${JSON.stringify(word)}`).join('');
     return [{ start: anchor.end, end: anchor.end, text, context: anchor }];
   };
@@ -40,7 +43,7 @@ function placeIn(around: ManifestContainer, command: ShellCommand): ShellCommand
   return { ...command, words, container, user, notes, elsewhere, variables: [...variables, ...command.variables] };
 }
 
-/** A flag as an item of a YAML or JSON list. */
+/** A flag as an item of a YAML or JSON list: `- --flag`, `"--flag` at the start of a line, or `, "--flag`. */
 const FLAG_IN_LIST = /^[ \t]*(?:- +["']?--\w|"--\w)|, *["']--\w/m;
 
 export const readCommands = parseOnce((source) => {
@@ -59,6 +62,7 @@ export const readCommands = parseOnce((source) => {
   );
   const listCommands = [...containerLists, ...otherLists.map((list) => [list])].map((lists) => ({
     ...toCommand(source, lists),
+    // Such a list counts as a container's even if that is unknown. `placeIn` replaces this with a known container.
     container: { mounts: [] },
   }));
   // The shell reader has also read the items of those lists as commands. An item that is a flag is dropped from its

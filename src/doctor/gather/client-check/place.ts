@@ -29,6 +29,7 @@ export async function findPlace(host: ClientHost, client: Client): Promise<Clien
 function chooseOwner(host: ClientHost, { account, files }: Client, settingsOwner: string): string {
   // `basis` is how the client's account is known: reliably (named, login), only from a process, or by a guess.
   if (account.basis === 'named' || account.basis === 'login') return account.name;
+  // Any account can start a process that names the settings, and must not get the new key that way.
   if (account.basis === 'process') return files.key?.owner ?? settingsOwner;
   // Any other owner of the settings could name a key of its choice, and so decide which account gets the new one.
   if (settingsOwner !== 'root' && settingsOwner !== host.login) return account.name;
@@ -42,7 +43,8 @@ function chooseOwner(host: ClientHost, { account, files }: Client, settingsOwner
  */
 function nameFolder(host: ClientHost, { config, file, account }: Client): string {
   const { id } = config.program;
-  // A script or an unknown program is named after its file, and a daemon after its program.
+  // A script or an unknown program is named after its file, and a daemon after its program. `rerun` marks a command,
+  // which gets its new settings at its next run.
   const isCommand = id === 'other' || config.program.reload === 'rerun';
   const label = isCommand && file !== undefined ? getPathRules(host).parse(file).name : id;
   const safeLabel = label.replace(/[^a-z\d]+/gi, '-').replace(/^-|-$/g, '');
@@ -57,6 +59,7 @@ async function findHome(host: ClientHost, client: Client, settingsOwner: string)
     (await host.findValue(`~${host.login}`)) ?? (isThisComputer ? homedir() : host.workingFolder);
   if (isThisComputer && process.platform !== 'linux') return readHome();
   const belongsToLogin = service === undefined && account.name === host.login && settingsOwner === host.login;
+  // The system folder is for services and other accounts, and for any client where the SSH login can become root.
   if (!belongsToLogin || (!isThisComputer && host.hasRoot)) return undefined;
   const home = await readHome();
   // root also owns the settings of programs that run under other accounts, and these cannot read its home folder.

@@ -39,6 +39,7 @@ export function planCaFiles(change: MemberChange, authorities: Authorities, clus
   for (const port of change.ports) {
     const role = ROLES[port].ca;
     const file = member.files[role];
+    // `trusts` starts with the port's present CAs. For a faulty port, the repaired content replaces them below.
     if (file !== undefined) change.trusts[port] = readCertificates(file, member.name);
     if (!faultyPorts.includes(port)) continue;
 
@@ -50,6 +51,7 @@ export function planCaFiles(change: MemberChange, authorities: Authorities, clus
     const keepsAll = port === 'client' || (isAlsoClientCaFile && sharing.includes('client'));
     const content = listContent(change.trusts[port] ?? [], { ca, keepsAll }, cluster);
     assignFile(change, role, provideCa(change, port, { ca, content, sharing }, cluster));
+    // `faults` decides which findings count as fixed by this change (`REPAIRED` in causes.ts).
     change.faults.add('trust').add('file');
     if (change.trusts[port]?.some((each) => !isValid(each, cluster.now))) change.faults.add('dates');
     // A member that only gains a CA still accepts its peers.
@@ -75,7 +77,8 @@ function listContent(
   { ca, keepsAll }: { ca: StoredCertificate; keepsAll: boolean },
   cluster: Cluster,
 ): StoredCertificate[] {
-  // `move` is set if the cluster's CA key is lost, and a successor CA takes over (ca-move.ts).
+  // `move` is set if the cluster's CA key is lost, and a successor CA takes over (ca-move.ts). `isMoving` is true for
+  // the lost CA and for its successor.
   const { move, now } = cluster;
   const isRightFile = present.some((each) => isSameCa(each, ca) || isMoving(cluster, each));
   const keptCas = present.filter((each) => isValid(each, now) && (isRightFile || (keepsAll && each.info.isCa)));
@@ -89,6 +92,7 @@ function needsCa(change: MemberChange, port: Port, ca: StoredCertificate | undef
   const { member } = change;
   const file = member.files[ROLES[port].ca];
   if (file === undefined) {
+    // The member is known to reject a CA. Its client port needs a CA file only if it asks clients for certificates.
     if (hasFinding(cluster, 'wrong-ca', member)) return port === 'peer' || isFlagOn(member, 'client-cert-auth');
     // Without a CA file, a member that uses https without errors must be finding the CA in the system's store. That cannot be concluded for a member
     // that is stopped or uses http.
@@ -167,6 +171,7 @@ function provideCa(
   if (sameInstallation !== undefined && (!isReplaced || sameInstallation.target.path === old.path))
     return sameInstallation.target;
 
+  // A first CA file for both ports is named "ca". Any other is named after its role, such as "peer-ca".
   const newFileName = sharing.length > 1 && installations.length === 0 ? 'ca' : role;
   const target = isReplaced ? old : chooseNewFile(member, newFileName, cluster);
   installations.push({ target, certificates: content, isShared: isShared(target), spares });

@@ -100,6 +100,7 @@ function explainNoSteps(finding: Finding, reason: string): Finding {
   const noSteps = isRepairable(id) ? reason : NOT_REPAIRED[id];
   if (noSteps === undefined || !isProvedOrLikely(finding) || fix.steps !== undefined || fix.partOf !== undefined)
     return finding;
+  // `blameOwnFiles` or `attachRefusal` has already given this finding its reason.
   if (fix.isOfOtherCluster || fix.noSteps !== undefined) return finding;
   return { ...finding, fix: { ...fix, noSteps, words: [...fix.words, t`No exact steps are available. ${noSteps}`] } };
 }
@@ -107,6 +108,8 @@ function explainNoSteps(finding: Finding, reason: string): Finding {
 /** Gives the steps to the first finding that they fix. The other fixed findings refer to that one. */
 function attachRepair(findings: readonly Finding[], repair: Repair): Finding[] {
   const steps = formatSteps(repair.steps, repair.cluster);
+  // `isClientSound`: the client files given to the doctor will work with the repaired members. Otherwise a finding that
+  // is only about the client stays open.
   const fixed = findings.filter(
     (each) =>
       isProvedOrLikely(each) && listRepaired(each, repair).length > 0 && (repair.isClientSound || isOfMembers(each)),
@@ -121,6 +124,7 @@ const FOREIGN_CAUSES: readonly string[] = [...REPAIRED.trust, ...REPAIRED.dates]
  * If the members agree on their CA and the doctor's own client files come from another, the findings blame those files.
  */
 function blameOwnFiles(findings: readonly Finding[], { changes, cluster }: Repair): Finding[] {
+  // The files from another CA that the user has not agreed to replace.
   const foreignFiles = changes
     .flatMap(({ consents }) => consents)
     .filter(({ kind, path }) => kind === 'foreign' && !cluster.mayReplace(path));
@@ -192,6 +196,9 @@ export const warnOfExpiredClients = (evidence: Evidence): string[] =>
       .map(cleanLine),
   );
 
-/** Whether `--fix` has something to plan, or to ask. */
+/**
+ * Whether `--fix` has something to plan, or to ask. Never for a cluster that etcd-wizard built (`ownCluster`) and that
+ * was inspected without its profile.
+ */
 export const canRepair = ({ findings, ownCluster }: Diagnosis): boolean =>
   ownCluster === undefined && findings.some(({ fix }) => (fix.steps ?? fix.replaces ?? fix.needsFolder) !== undefined);

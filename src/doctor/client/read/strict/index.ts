@@ -13,7 +13,7 @@ import { checkSandbox, checkUnitVariables } from './unit.ts';
 import { checkValues } from './values.ts';
 import { checkYaml } from './yaml.ts';
 
-/** Gives a note the edits that correct an ignored setting at the same place, unless it has its own. */
+/** Gives a note the edits that correct an ignored setting at the same place, unless it has its own (`splices`). */
 function addKnownEdits(source: Source, note: Note, config: ReadSettings): Note {
   const { line } = locate(source, note.at);
   const ignored = config.ignored.find(
@@ -31,8 +31,9 @@ export function listNotes(connection: ConnectionSettings, config: ReadSettings):
   const { source, section, rules } = connection;
   // `knownOnly` marks a paste that was only searched for known programs. It gets no notes.
   if (source.knownOnly) return [];
-  const { notes: readerNotes = [], obstacle, isDynamic, start } = section;
-  const obstacleNotes = obstacle && isDynamic ? [unseen(start, obstacle)] : [];
+  // `obstacle` says why the values cannot be checked. It is noted only if the addresses are set at run time.
+  const { notes: readerNotes = [], obstacle, isDynamic: hasRunTimeAddresses, start } = section;
+  const obstacleNotes = obstacle && hasRunTimeAddresses ? [unseen(start, obstacle)] : [];
   const valueNotes = obstacle ? obstacleNotes : checkValues(connection, config);
   const isUnit = readUnit(source) !== undefined && !isScript(source);
   const doubts = [...listDoubts(connection, config), ...checkSandbox(connection, config)];
@@ -46,8 +47,10 @@ export function listNotes(connection: ConnectionSettings, config: ReadSettings):
   if (syntaxNotes.some(({ kind }) => kind === 'refused')) return syntaxNotes;
 
   // The program's own check is skipped in a ConfigMap or a here-document, because the text around those has other rules.
+  // `source.launch` is set for a file of its own that a unit, script or manifest passes to the program.
   const isInManifest = isYaml && section.container !== undefined && !source.launch;
-  const isEmbedded = section.style === 'key' && (isShell || isInManifest);
+  const hasConfigFileSyntax = section.style === 'key';
+  const isEmbedded = hasConfigFileSyntax && (isShell || isInManifest);
   const programNotes = isEmbedded ? [] : (rules.check?.(source, section) ?? []);
   return [
     ...syntaxNotes,
