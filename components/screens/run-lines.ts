@@ -100,9 +100,10 @@ const getNameCells = (hosts: readonly HostRow[]): number =>
 function foldController(hosts: readonly HostRow[]): readonly HostRow[] {
   const controllerCells = hosts.find(({ host }) => host === 'controller')?.cells;
   const members = hosts.filter(({ host }) => host !== 'controller');
-  const [phase = 'certificates', ...others] = controllerCells?.keys() ?? [];
-  if (members.length === 0 || others.length > 0 || (phase !== 'certificates' && phase !== 'renewal')) return hosts;
+  const [phase = 'certificates', ...otherPhases] = controllerCells?.keys() ?? [];
+  if (members.length === 0 || otherPhases.length > 0 || (phase !== 'certificates' && phase !== 'renewal')) return hosts;
   return members.map((row) => {
+    // A host's certificates are generated as they are distributed, so its 'distribute' cell can stand in for the phase.
     const cell =
       row.cells.get(phase) ??
       controllerCells?.get(phase) ??
@@ -148,9 +149,9 @@ function renderPhases(hosts: readonly HostRow[], view: RunView): Line[] {
   });
 }
 
-function describeIdle({ hosts, plan, isUnchanged }: RunProgress): string {
+function describeIdle({ hosts, plan, isUnchanged: isBeforeFirstAction }: RunProgress): string {
   if (plan === undefined) return t`checking the hosts…`;
-  if (isUnchanged) return t`locking and rechecking the hosts…`;
+  if (isBeforeFirstAction) return t`locking and rechecking the hosts…`;
   const isWaiting = hosts.some(({ cells }) =>
     [...cells].some(([phase, { state }]) => phase !== 'verify' && state === 'pending'),
   );

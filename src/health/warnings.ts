@@ -38,7 +38,8 @@ export function listMemberWarnings(
   if (renewalFailure !== undefined)
     warnings.push(t`certificate renewal is failing on its host. ${renewalFailure} Run the doctor to find out why.`);
   warnings.push(...jobWarnings);
-  if (sample.failedAt !== undefined || isInOtherCluster) return warnings;
+  const hasSampleFailed = sample.failedAt !== undefined;
+  if (hasSampleFailed || isInOtherCluster) return warnings;
   return [...warnings, ...listRunningMemberWarnings(member, leaderId)];
 }
 
@@ -70,6 +71,7 @@ function listRunningMemberWarnings(member: Omit<MemberHealth, 'remarks'>, leader
   const unappliedEntries = (sample.raftIndex ?? 0) - (sample.raftAppliedIndex ?? sample.raftIndex ?? 0);
   if (unappliedEntries > MAX_APPLY_GAP)
     warnings.push(t`${unappliedEntries} entries waiting to be applied: its disk or CPU cannot keep up`);
+  // `fastestMs` is the lowest latency of the last few samples, so a single slow response gives no warning.
   if (sample.latencyMs !== undefined && (sample.fastestMs ?? sample.latencyMs) > LATENCY.slowMs)
     warnings.push(t`responding slowly (${Math.round(sample.latencyMs)} ms): slow disk, busy host or slow network`);
   warnings.push(...listSizeWarnings(member));
@@ -149,10 +151,11 @@ function listDatabaseWarnings(members: readonly MemberHealth[], forecast: Foreca
   return warnings;
 }
 
-/** Compares the cluster's own member list with the profile. */
+/** Compares the cluster's own member list (`known`) with the profile's members (`expected`). */
 function listMembershipWarnings({ expected, known }: HealthContext): string[] {
   if (expected === undefined || known === undefined) return [];
   const warnings: string[] = [];
+  // etcd lists a member without a name until its first start.
   const surplus = compareMemberList(known, expected).surplus.map(({ name, peerUrls }) => name || peerUrls.join(', '));
   if (surplus.length > 0)
     warnings.push(

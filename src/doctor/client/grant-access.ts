@@ -7,7 +7,10 @@ import { type ClientFileEvidence, type ClientTest, FILE_ROLES } from './evidence
 import { choosePath, createFolder, handOver, isBlockedAtFolder, type Remedy } from './failure.ts';
 import type { ClientChange } from './types.ts';
 
-/** Opens each file, or the folder that blocks it. Paths that need the same command share one line. */
+/**
+ * Gives the account access to each file, or to the folder that blocks it, and lists those paths as `opened`. Paths that
+ * need the same command share one line.
+ */
 export function grantAccess(
   { account, sudo }: ClientTest,
   files: readonly ClientFileEvidence[],
@@ -35,13 +38,14 @@ export function copyFiles(test: ClientTest, files: readonly ClientFileEvidence[]
   for (const role of FILE_ROLES) {
     const file = test.files[role];
     if (file === undefined || !files.includes(file)) continue;
-    // Without a setting of its own, the key is in the certificate's file or beside it.
+    // Without a setting of its own, the key is in the certificate's file, or beside it as CERTIFICATE.key.
     const followsCertificate = role === 'key' && config.key === undefined;
     if (followsCertificate && file.path === test.files.certificate?.path) continue;
     const copy = followsCertificate ? `${change.certificate}.key` : choosePath(test, COPY_NAMES[role]);
     change[role] = copy;
-    commands.push(`${sudo}${quoteAll(['install', '-m', file.key ? '600' : '644', file.path, copy])}`);
-    if (file.key) commands.push(...handOver(test, [copy]));
+    const { key: containedKey } = file;
+    commands.push(`${sudo}${quoteAll(['install', '-m', containedKey ? '600' : '644', file.path, copy])}`);
+    if (containedKey) commands.push(...handOver(test, [copy]));
   }
   // One line, so that the short report has room for all steps.
   return { commands: [commands.join(' && ')], change };

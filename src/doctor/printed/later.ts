@@ -11,12 +11,13 @@ import { findMemberAt, getMemberList, isIpAddress, isLoopback, memoize, parseUrl
 import type { Printed, PrintedFacts } from './types.ts';
 
 /**
- * Lists the output below the log lines that a rule matched (`suspect`) and below the lines in `others`. Of another
- * host's output, only facts about the whole cluster are kept. The list is empty if a line's position is unknown.
+ * Lists the output below the log lines that a rule matched (`suspect`) and below further lines about the same
+ * fault. Of another host's output, only facts about the whole cluster are kept. The list is empty if there are no such
+ * lines, or if a line's position is unknown.
  */
-export function listLater(suspect: RuleMatch, evidence: Evidence, others: readonly LogLine[]): Printed[] {
+export function listLater(suspect: RuleMatch, evidence: Evidence, sameFaultLines: readonly LogLine[]): Printed[] {
   const { lines = [] } = suspect;
-  const lastErrorRow = [...lines, ...others].reduce(
+  const lastErrorRow = [...lines, ...sameFaultLines].reduce(
     (last, { row = Number.POSITIVE_INFINITY }) => Math.max(last, row),
     0,
   );
@@ -30,7 +31,7 @@ export function listLater(suspect: RuleMatch, evidence: Evidence, others: readon
     });
   };
   return (evidence.printed ?? [])
-    .filter(({ end }) => lastErrorRow > 0 && end >= lastErrorRow)
+    .filter(({ end: lastOutputRow }) => lastErrorRow > 0 && lastOutputRow >= lastErrorRow)
     .map((each) => {
       if (isHostOfError(each.host)) return each;
       const { command, host, end, health, memberList, alarms } = each;

@@ -2,7 +2,8 @@
 ## next start would use. They use only shell built-ins where they can, because every plan runs this on every host.
 
 ## `launch_files` lists the files scanned so far, and `launch_programs` the etcd programs that they start. The variables
-## `asked_*` hold the caller's questions (see facts.sh). `text` and `settings` queue a file for the report.
+## `asked_*` hold the caller's questions (see facts.sh). `text` and `settings` queue a file for the report; `settings`
+## also queues the configuration files that it names. `asked_discover` is set if the question `discover` was asked.
 launch_files= launch_programs=
 # In the order of precedence (systemd.unit).
 UNIT_FOLDERS='/etc/systemd/system.control
@@ -19,6 +20,7 @@ UNIT_FOLDERS='/etc/systemd/system.control
 # note_word WORD PREVIOUS: collects etcd's program and its configuration file.
 note_word() {
   case $2 in *config-file | ETCD_CONFIG_FILE) case $1 in /*) has_line "$asked_files" "$1" || text "$1" ;; esac ;; esac
+  ## scan_file sets `is_command` while it reads a line that starts a program.
   [ "$is_command" ] || return 0
   ## systemd allows one of these characters as a prefix of the program in ExecStart.
   case ${1#[-@+!:]} in
@@ -29,8 +31,10 @@ note_word() {
 scan_file() {
   ! has_line "$launch_files" "$1" || return 0
   launch_files=$launch_files$NL$1
+  ## `hidden` is true if a parent folder without access hides whether the path exists.
   if [ ! -e "$1" ]; then hidden "$1" || say missing "$1"; return 0; fi
   [ -f "$1" ] && [ -r "$1" ] || return 0
+  ## A discovery queues its files with `settings` instead: unit files in discovery-services.sh, environment files below.
   [ -n "$asked_discover" ] || has_line "$asked_files" "$1" || text "$1"
   ## `loaded` collects the environment files that this file loads. They are scanned afterwards.
   loaded= rows=0

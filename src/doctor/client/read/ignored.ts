@@ -17,6 +17,7 @@ type Ignored = ClientConfig['ignored'][number];
 function guessMeantRole(field: Field, text: string): Ignored['role'] | undefined {
   if (/^(?:scheme|protocol)$/.test(field.name) && text === 'https') return 'scheme';
   if (/^server_?name$/i.test(field.name)) return 'serverName';
+  // A path with a folder, such as /etc/etcd/ca or ~/tls/ca, or a name such as ca.pem. A secret may look like a path.
   const isFile = /^[~.]?\/.*\/|\.(?:pem|crt|cer|key)$/.test(text) && !/pass|secret|token/i.test(field.key);
   return isFile ? guessRole(field.name) : undefined;
 }
@@ -56,6 +57,7 @@ function listMisplaced(connection: ConnectionSettings): Ignored[] {
     const [value] = field.values;
     if (value === undefined) continue;
     const role = guessMeantRole(field, value.text);
+    // An inline value is PEM or Base64 text, which a setting for a path cannot take.
     if (role === undefined || isInline(value.text)) continue;
     if (findField(section, rules.settings[role]) || ignored.some((each) => each.role === role)) continue;
     const key = chooseKey({ ...section, style: guessStyle(field, section) }, rules.settings[role]);
@@ -76,7 +78,8 @@ function listUrlsAsHosts(connection: ConnectionSettings): Ignored[] {
   const [first] = urls;
   if (first === undefined) return [];
   const removals = urls.map(({ address }) => changeAddresses(source, [address], () => ({ scheme: '' })));
-  const needsSetting = first.address.scheme === 'https' && rules.settings.scheme;
+  const { scheme: schemeKeys } = rules.settings;
+  const needsSetting = first.address.scheme === 'https' && schemeKeys;
   const splices = join([...removals, needsSetting ? setValues(connection, [['scheme', 'https']]) : []]);
   return [{ role: 'scheme', setting: first.endpoint.setting, edits: toEdits(source, splices ?? []) }];
 }

@@ -17,7 +17,9 @@ export const K3S_CONFIG = '/etc/rancher/k3s/config.yaml';
  * @param own matches the etcd settings; new ones go into the last file that has any
  */
 function mergeFiles(files: Source[], own: RegExp, notes: Note[]): Section | undefined {
-  const sections = files.flatMap(yamlMaps(/:/, (map, file) => readYaml(file).roots.includes(map)));
+  // The first argument of `yamlMaps` is a quick test: a text that does not match it is not parsed.
+  const readTopLevelMaps = yamlMaps(/:/, (map, file) => readYaml(file).roots.includes(map));
+  const sections = files.flatMap(readTopLevelMaps);
   const last = sections.findLast(({ fields }) => fields.some(({ key }) => own.test(key)));
   const fields = new Map(sections.flatMap((each) => each.fields).map((field) => [field.key, field]));
   notes.push(...files.flatMap(checkYaml));
@@ -34,6 +36,11 @@ function checkEndpointList(field: Field): Field {
 const k3sKeys = yamlMaps(/datastore-endpoint["']?:/, (map) => getChild(map, 'datastore-endpoint') !== undefined);
 const k3sFlags = commandLines(/--datastore-endpoint/, { word: /^--datastore-endpoint(?:=|$)/, prefix: 'K3S_' });
 
+/** For `readFlags`: no flag is known to be a switch, so each may take the next word as its value. */
+const NO_SWITCHES = /^$/;
+/** In place of the offset at which a file is named. */
+const NOT_IN_TEXT = -1;
+
 /** K3s's settings. Flags override config.yaml and its drop-ins, which override variables. */
 export const k3sSettings: Format = (source) => {
   const inThisFile =
@@ -41,6 +48,7 @@ export const k3sSettings: Format = (source) => {
       .map((format) => format(source))
       .find((found) => found.length > 0) ?? [];
   const { path = '' } = source.part;
+  // Pasted text has no other files to merge with.
   if (!source.isFile) return inThisFile;
   const isConfigFile =
     /\.ya?ml$/.test(path) && (/^datastore-/m.test(getOwnText(source)) || path.includes('/k3s/config.yaml'));
@@ -49,14 +57,14 @@ export const k3sSettings: Format = (source) => {
       !container && words.some(({ text }, at) => /(?:^|\/)k3s$/.test(text) && words[at + 1]?.text === 'server'),
   );
   if (!isConfigFile && command === undefined) return inThisFile;
-  const fromCommand = command ? [...command.variables, ...readFlags(source, command.words, /^$/)] : [];
+  const fromCommand = command ? [...command.variables, ...readFlags(source, command.words, NO_SWITCHES)] : [];
   // A drop-in in config.yaml.d/ leads back to its config.yaml.
   const configPath = isConfigFile
     ? path.replace(/(?<=\.ya?ml)\.d\/[^/]+$/, '')
     : (findText({ fields: fromCommand }, ['--config', '-c', 'K3S_CONFIG_FILE']) ?? K3S_CONFIG);
   const notes: Note[] = [];
   const files = [
-    ...openFiles(source, configPath, { at: -1, ifMissing: 'ignore', notes }),
+    ...openFiles(source, configPath, { at: NOT_IN_TEXT, ifMissing: 'ignore', notes }),
     ...openYamlFolder(source, `${configPath}.d`, notes),
   ];
   const merged = mergeFiles(files, /^datastore-/, notes);
@@ -130,6 +138,7 @@ function readScrapeJob(job: YamlNode, source: Source): Partial<Section> | false 
   const isRewritten = getChild(job, 'relabel_configs')?.children.some(
     (rule) => getText(rule, 'target_label') === '__address__',
   );
+  // `addTargetFiles` reads the targets of file_sd_configs, except in pasted text.
   const discoveries = job.children.filter(
     ({ key }) => key.endsWith('_sd_configs') && (key !== 'file_sd_configs' || !source.isFile),
   );

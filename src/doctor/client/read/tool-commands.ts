@@ -24,7 +24,7 @@ const TOKEN_HEADER = /^(?:(?:authorization|grpc-metadata-token):|[@$])/i;
 
 /**
  * Whether the request logs in. A client of the JSON gateway sends its password to get a token, and then that token in a
- * header.
+ * header. A configuration file of curl (-K) counts too, because it may set that header.
  */
 function sendsLogin(section: Section, words: Word[], path: string): boolean {
   if (path.endsWith('/auth/authenticate') || findField(section, ['-K', '--config'])) return true;
@@ -43,6 +43,7 @@ export function readRequest(section: Section, words: Word[]): Section | undefine
   const targets = words.filter(
     ({ text }, index) => TARGET.test(text) && !NOT_A_TARGET.test(words[index - 1]?.text ?? ''),
   );
+  // The path of the first URL, without its query: /health in https://user@pi1:2379/health?serializable=true.
   const path = /^(?:\w+:\/\/)?(?:.*@)?[^/]*(\/[^?#]*)/.exec(targets[0]?.text ?? '')?.[1] ?? '/version';
   const isGateway = /^\/v3(?:alpha|beta)?\//.test(path);
   return {
@@ -112,11 +113,12 @@ export const readEtcdctl =
   (v2: Section['rules']): NonNullable<Program['refine']> =>
   (section, words, source) => {
     const subcommand = words.find(({ text }) => V3_COMMAND.test(text) || V2_COMMAND.test(text));
+    // A field with a negative `start` comes from the environment, and not from the text.
     const hasSettings = section.fields.some(
       ({ key, start }) => start >= 0 && /^(?:--|ETCDCTL_)(?:endpoint|peers|ca|cert|key)/i.test(key),
     );
     const isOffline = subcommand?.text === 'snapshot' && !words.some(({ text }) => text === 'save');
-    // etcdctl without settings is no client in a paste, or in etcd's own unit.
+    // etcdctl without settings is no client in a paste (`knownOnly`), or in etcd's own unit.
     const mayUseDefaults = subcommand && !source.knownOnly && !ETCD_SERVER.test(source.text);
     if (isOffline || (!hasSettings && !mayUseDefaults)) return undefined;
     const api = findText(section, ['ETCDCTL_API']);

@@ -109,6 +109,7 @@ export class HostRecord {
       before: [...this.#checkState(), ...this.#save(targets)],
       after: [...this.#recordResult(targets), this.#asRoot(`touch ${this.#locateScript(this.#latestStep)}`)],
       putBack: { host, commands: scripts.map((path) => runUndoScript(this.#change.member, path)) },
+      // A later entry with the same `id` replaces this one, because it includes these scripts.
       undo: { id: `${this.#firstUndoStep} ${host}`, host, scripts, created: this.#created },
     };
   }
@@ -130,11 +131,13 @@ export class HostRecord {
   /** Commands that check that etcd's files and settings are as the inspection, or the previous step, has left them. The files are passed as "$@". */
   #checkState(): string[] {
     const files = uniqueBy(this.#sequence.changes.flatMap(listWatchedFiles), ({ path }) => path);
-    const conditions = [this.#asRoot(`test ! -e ${this.#locateScript(this.#latestStep)}`)];
+    const hasNotRunYet = this.#asRoot(`test ! -e ${this.#locateScript(this.#latestStep)}`);
+    const conditions = [hasNotRunYet];
     const { manager, clock } = this.#change.member;
     // The modification time of the drop-in folder changes with each new drop-in.
     const dropIns = manager?.kind === 'systemd' ? [toWord(`/etc/systemd/system/${manager.name}.service.d`)] : [];
     if (this.#latestStep === 1) {
+      // The first step on a host requires the modification times that the inspection saw.
       const times = files.flatMap(({ modifiedAt }) => (modifiedAt === undefined ? [] : modifiedAt / 1000));
       conditions.push(`test "$(${this.#asRoot('stat -Lc %Y "$@"')} 2>/dev/null | xargs)" = "${times.join(' ')}"`);
       // The time of the inspection on the host's clock, in seconds, at the latest.
@@ -143,6 +146,7 @@ export class HostRecord {
         ...dropIns.map((path) => `test -z "$(find ${path} -maxdepth 0 -newermt @${inspectedAt} 2>/dev/null)"`),
       );
     } else {
+      // A later step requires that nothing is newer than the previous step's undo script, which `after` has touched.
       const previous = this.#locateScript(this.#latestStep - 1);
       const findNewer = this.#asRoot(`find -L ${['"$@"', ...dropIns].join(' ')} -maxdepth 0 -newer ${previous}`);
       conditions.push(this.#asRoot(`test -e ${previous}`), `test -z "$(${findNewer} 2>/dev/null)"`);
@@ -152,6 +156,8 @@ export class HostRecord {
 
   /**
    * Commands that back up the targets, and write the undo script. `lines` are that script, in which $0 is its own path.
+   * `#recordResult` writes $0.sum and $0.modes. The script keeps the repair's version of each replaced file as
+   * COPY.undone, so that the repair can be redone, and finally renames itself to $0.done.
    */
   #save({ replaced = [], created = [], renewed = [], opened = [], writers }: Targets): string[] {
     const script = this.#locateScript(this.#latestStep);
@@ -233,13 +239,17 @@ export class HostRecord {
   }
 }
 
-/** The files whose modification times a step checks. A new key is left out, because an earlier step creates it. */
+/**
+ * The files whose modification times a step checks. A new key is left out, because an earlier step creates it. So are
+ * files that exist only inside a container (`mounted: false`), and existing files whose time is unknown.
+ */
 function listWatchedFiles({ member, installations }: MemberChange): { path: string; modifiedAt?: number }[] {
   const newKeys = installations.flatMap(({ issuance }) => (issuance?.isNewKey ? issuance.keyPath : []));
   const files = [...Object.values(member.files), ...installations.map(({ target }) => target)].filter(
     ({ path, inside, exists, modifiedAt }) =>
       inside?.mounted !== false && !newKeys.includes(path) && (!exists || modifiedAt !== undefined),
   );
-  const settings = Object.values(member.resources?.places ?? {}).filter(({ modifiedAt }) => modifiedAt !== undefined);
-  return uniqueBy([...files, ...settings, ...(member.nextStart?.files ?? [])], ({ path }) => path);
+  const settingPlaces = Object.values(member.resources?.places ?? {});
+  const settingFiles = settingPlaces.filter(({ modifiedAt }) => modifiedAt !== undefined);
+  return uniqueBy([...files, ...settingFiles, ...(member.nextStart?.files ?? [])], ({ path }) => path);
 }

@@ -34,7 +34,8 @@ export function testInstallation(
     return check === undefined ? [] : retryOrFail(check, t`etcd does not present the new certificate.`);
   });
 
-  // A member that still needs a restart is not asked, because its files fit together only afterward.
+  // A member that still needs a restart is not asked, because its files fit together only afterward. A deferred
+  // file is installed once all members trust the new CA, so the restart is over by then.
   const isInEffect = (!hasNewCa && settings.size === 0) || installations.some(({ isDeferred }) => isDeferred);
   const isAffected = changedPorts.length > 0 || (member.process !== undefined && opened.length > 0);
   const clientCheck = isAffected && isInEffect ? askAsClient(change, cluster) : undefined;
@@ -58,6 +59,7 @@ function checkPresented({ member }: MemberChange, port: Port, { evidence }: Clus
   const dial = evidence.dials.find((each) => each.to === member.name && each.port === port && each.chain.length > 0);
   const file = member.files[ROLES[port].certificate];
   const listening = getSettingUrls(member, `listen-${port}-urls`).find(({ scheme }) => scheme === 'https');
+  // `network` is set if the container has its own network, with published ports.
   const url = member.container?.network ? parseUrl(dial?.url ?? '') : listening;
   // A proxy or an outdated mount presents another certificate, whatever the file has.
   const presentsFile = dial?.chain[0]?.fingerprint === file?.certificates[0]?.fingerprint;
