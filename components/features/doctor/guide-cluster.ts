@@ -29,14 +29,17 @@ export function checkCluster(
     kind: 'work',
     title: `${t`Checking`} ${nameTarget(target)}`,
     task: { check: target },
+    // The same check with another SSH user. The hosts that are `connected` already keep theirs.
     withUser:
       typedTarget &&
       ((user, connected) =>
         checkCluster(services, context, { ...typedTarget, ssh: switchUser(typedTarget.ssh, user, connected) }, next)),
     async run({ interaction, emit, signal, choose }) {
-      const report = await services.diagnose(target, interaction, emit, signal, undefined, choose);
-      if (typedTarget !== undefined && report.members !== 'absent')
-        memory?.rememberCluster(typedTarget, pasted, report);
+      // Without an earlier report, everything is checked.
+      const earlierReport = undefined;
+      const report = await services.diagnose(target, interaction, emit, signal, earlierReport, choose);
+      const hasFoundEtcd = report.members !== 'absent';
+      if (typedTarget !== undefined && hasFoundEtcd) memory?.rememberCluster(typedTarget, pasted, report);
       return next({
         kind: 'exit',
         target: keepChosenInstance(target, report),
@@ -46,7 +49,10 @@ export function checkCluster(
   };
 }
 
-/** Converts a check into the input of `chooseNextStep`. */
+/**
+ * Converts a check into the input of `chooseNextStep`.
+ * @param hadPlan a repair plan was shown, whether or not it was applied
+ */
 export function toMembersResult({ pasted }: GuideContext, { report }: Checked, hadPlan = false): MembersResult {
   const ownProfile = getSavedProfile(report.inspection?.diagnosis);
   return { kind: 'members', members: report.members, ownProfile, hadPlan, hasError: pasted !== undefined };

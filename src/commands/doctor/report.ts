@@ -110,6 +110,7 @@ export async function printReport(io: CommandIo, input: ReportInput): Promise<nu
         full,
         next,
         fixCommand,
+        // The report ends with one command, so the check of the client takes the place of a repair command.
         repairCommand: repairCommand ?? (areMembersSound(input) ? input.checkCommand : undefined),
         plannedFix: describePlannedFix(input, input.nextFix),
         isQuestionNext: input.isQuestionNext,
@@ -139,12 +140,15 @@ export const toDiagnosisJson = (inspection: VerdictInput) => ({
 export function getExitCode(evidence: Evidence, diagnosis: Diagnosis): number {
   const verdict = decideVerdict({ evidence, diagnosis });
   if (verdict.result === 'fails') return EXIT.findings;
+  // `hasCrashedCluster`: etcd has crashed in another cluster on the host, which was not inspected.
   const isUnknown = isUnseen(verdict, 'etcd') || evidence.hasCrashedCluster || hasSeenNothing(evidence);
   return isUnknown ? EXIT.unknown : EXIT.ok;
 }
 
 /** Whether no host could be read, and no port of etcd was tried. */
 function hasSeenNothing({ source, members, dials }: Evidence): boolean {
-  if (source === 'lines' || members.length === 0 || dials.length > 0) return false;
+  const isPastedLog = source === 'lines';
+  if (isPastedLog || members.length === 0 || dials.length > 0) return false;
+  // `process` is read on the member's host, and `sample` from its client port.
   return members.every(({ process, sample }) => process === undefined && sample === undefined);
 }

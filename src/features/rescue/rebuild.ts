@@ -35,6 +35,7 @@ export interface Rebuild {
 /** @param converge plans and applies a request; used here only for a dry run */
 export async function buildRebuild(rescue: Rescue, rebuild: Rebuild, converge: Converge): Promise<RestoreRun> {
   const { loaded, reference, options, run } = rescue;
+  // The names of the hosts that take no part: they cannot be reached, or were left out with `--without`.
   const { gone } = rebuild.salvage.record;
   if (gone.length > 0 && !loaded.stored)
     throw createOwnFileError(loaded, [t`Import it first, because a rescue removes hosts from the profile.`]);
@@ -49,11 +50,12 @@ export async function buildRebuild(rescue: Rescue, rebuild: Rebuild, converge: C
   const restore = createRestore(await prepareRequest(rescue, rebuild));
   const losses = describeLosses(rebuild.salvage);
   // Reads the data of hosts that were excluded, to show what is lost. survey.ts has already tried the other missing hosts.
-  const leftOut = await readLeftOut(rescue, [...(options.without ?? []), ...(rebuild.interrupted?.gone ?? [])]);
+  const leftOutData = await readLeftOut(rescue, [...(options.without ?? []), ...(rebuild.interrupted?.gone ?? [])]);
   const operation: Operation = {
     ...restore,
-    plan: { ...restore.plan, leftOut, check: (cluster) => [losses, restore.plan?.check?.(cluster)] },
+    plan: { ...restore.plan, leftOut: leftOutData, check: (cluster) => [losses, restore.plan?.check?.(cluster)] },
     async open(state) {
+      // The restore's `open` returns a plain restore, which would lack the rescue's additions.
       await restore.open?.(state);
       return operation;
     },
@@ -68,6 +70,7 @@ export async function buildRebuild(rescue: Rescue, rebuild: Rebuild, converge: C
     profileName: reference,
     takeOver: options.takeOver?.filter((host) => !gone.includes(host)) ?? [],
     operation,
+    // The saved profile loses the hosts only at the end of the run.
     ...(gone.length > 0 && { edit: { apply: dropHosts, when: 'verified' } }),
   };
   const requestWithChosenCa = await withChosenCa(request, rescue);
@@ -89,7 +92,7 @@ async function prepareRequest(rescue: Rescue, { salvage, interrupted }: Rebuild)
   const { record } = salvage;
   // salvage.ts has already checked that the data is this cluster's, so `otherCluster` skips the restore's own check.
   const prepared = await prepareRestore(io, loaded, reference, { ...options, file: record.file, otherCluster: true });
-  const leftOut = profile.hosts
+  const goneHosts = profile.hosts
     .filter(({ name }) => record.gone.includes(name))
     .map((host) => {
       const { name, address } = host;
@@ -99,11 +102,13 @@ async function prepareRequest(rescue: Rescue, { salvage, interrupted }: Rebuild)
   return {
     ...prepared,
     ...(interrupted && { begunAt: interrupted.begunAt }),
+    // A rescue that release 1.4.0 began has kept the old cluster's ID. A new token gives the cluster a new one.
     ...(interrupted?.startsOver && { token: createToken(profile) }),
     command: formatCommand(rescue, record.gone),
     rescue: record,
-    leftOut,
+    leftOut: goneHosts,
     formerSize: profile.hosts.length,
+    // Skips the restore's demand that the user types the cluster's name before a serving cluster's data is replaced.
     isConfirmed: true,
   };
 }

@@ -4,6 +4,7 @@
 ## The unit is looked up separately, because Debian's ntpsec and openntpd both run as ntpd.
 
 synchronised=
+## `synchronised` becomes yes, no, or `earlier` if a service has set the clock and then stopped. Empty means unknown.
 case $timekeeper in
   systemd-timesyncd) [ -e /run/systemd/timesync/synchronized ] && synchronised=yes || synchronised=no ;;
   chronyd) has chronyc && case $(chronyc -n tracking 2>/dev/null) in *'Leap status'*Normal*) synchronised=yes ;; *'Leap status'*) synchronised=no ;; esac ;;
@@ -12,6 +13,7 @@ case $timekeeper in
 esac
 timeunit=
 if [ -d /run/systemd/system ]; then
+  ## A line is `NUMBER:CONTROLLERS:PATH`, and the path of a service ends with its unit, as in /system.slice/ntp.service.
   [ -z "$timepid" ] || while IFS=: read -r number controllers group; do
     group=${group##*/}
     case $group in *.service) timeunit=${group%.service} ;; esac
@@ -22,6 +24,8 @@ else
   found=/etc/init.d/ ending=
 fi
 IFS=' '
+## Without a unit so far, the first installed service is taken. If a time service runs, it must be one that OpenRC has
+## started.
 for name in systemd-timesyncd chronyd chrony ntpsec openntpd ntpd-rs ntpd ntp; do
   [ -z "$timeunit" ] && [ -e "$found$name$ending" ] || continue
   [ -z "$timekeeper" ] || [ -e "/run/openrc/started/$name" ] || continue

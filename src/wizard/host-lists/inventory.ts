@@ -21,7 +21,10 @@ interface Group {
   variables: Record<string, string>;
 }
 
-/** Groups and hosts may be mentioned several times, in any order. */
+/**
+ * Groups and hosts may be mentioned several times, in any order. The names of variables are normalized
+ * (`normalizeTitle`), so `ansible_port` is `ansibleport` here.
+ */
 export class Inventory {
   readonly #groups = new Map<string, Group>();
   readonly #hosts = new Map<string, { variables: Record<string, string>; line?: number }>();
@@ -95,6 +98,7 @@ export class Inventory {
 /** The prefix keeps hosts and groups apart, because a group may have the name of a host. */
 const toHostKey = (name: string): string => `host ${name}`;
 
+/** `[etcd]`, `[etcd:vars]` or `[etcd:children]`. Groups: the name and the kind of section. */
 const SECTION = /^\[([\w.-]+)(?::(children|vars|hosts))?\]\s*(?:[#;].*)?$/;
 
 export const readIniInventory: ListReader = (text) => {
@@ -103,6 +107,7 @@ export const readIniInventory: ListReader = (text) => {
   const inventory = new Inventory();
   let [section, kind] = ['ungrouped', 'hosts'];
   let hostCount = 0;
+  // The numbers of lines such as `key=value` that stand where a host is expected.
   const settingLines: number[] = [];
   for (const [index, line] of lines.entries()) {
     const [, name, sectionKind = 'hosts'] = SECTION.exec(line) ?? [];
@@ -132,7 +137,7 @@ export const readIniInventory: ListReader = (text) => {
       );
     }
   }
-  // TOML and other INI files have sections, too.
+  // TOML and other INI files have sections, too. They have mostly settings, or a list such as `key = [`.
   const isOtherIniFile =
     settingLines.length > 0 && (hostCount <= settingLines.length || /=\s*\[/.test(text)) && !text.includes('ansible_');
   if (isOtherIniFile) return undefined;

@@ -46,6 +46,7 @@ const detectOwnCrash: Check = (evidence) => {
   const lines = evidence.lines.filter(({ raw }) => CRASH.test(raw));
   const crash = lines.find(({ raw }) => OWN_CRASH.test(raw));
   const hasLine = (pattern: RegExp): boolean => evidence.lines.some(({ raw }) => pattern.test(raw));
+  // A crash over cipher suites is reported as a wrong setting, by ../setting/flag-value.ts.
   if (crash === undefined || isCipherCrash(evidence.lines)) return [];
   const observation = { hosts: crash.host === undefined ? [] : [crash.host], lines };
   if (hasLine(UNALIGNED) && hasLine(MENTIONS_ETCD))
@@ -59,6 +60,7 @@ const detectOwnCrash: Check = (evidence) => {
       ...ON_32_BITS,
     };
   if (hasLine(READS_DATA)) return [];
+  // The oldest release that the members run or the text names, except those that were replaced or are said to work.
   const [release] = listReleases(evidence).toSorted(compareVersions);
   const newestPatch = release === undefined ? undefined : findNewestPatch(release);
   // A text that names only the release from before an upgrade is still about etcd's server.
@@ -73,6 +75,7 @@ const detectOwnCrash: Check = (evidence) => {
           ...INSTALL_LATEST_PATCH,
         }
       : [];
+  // The advice is to install a newer patch, so it does not apply if none is known.
   if (compareVersions(release, newestPatch) >= 0) return [];
   return {
     ...observation,
@@ -115,6 +118,7 @@ export const faultyRelease: Cause = {
   title: t`This etcd version has a known bug; your data and settings are not the cause`,
   explanation: t`A bug like this looks like corrupted data or a wrong setting, but it is in etcd itself. The steps list a fixed version, if there is one.`,
   checks: [detectFaultyRelease, detectMessageFault, detectOwnCrash, detectOtherRelease],
+  // If the user mentions an upgrade, this cause ranks first among the likely consequences.
   suggestedBy: { upgraded: 1 },
   leadsTo: DOWN,
   instructions: t`Replace etcd {release} with {better} on every member, and start it on the same data. Do not remove members, move data or restore a snapshot.`,

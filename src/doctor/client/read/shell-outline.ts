@@ -39,7 +39,9 @@ const OPENERS = new Map<string, Block>([
   ['(', { kind: 'subshell', closer: ')' }],
 ]);
 const DECLARES = /^(?:export|declare|typeset|local|readonly|unset)$/;
-const READS_INPUT = /^(?:read|mapfile|readarray|getopts|for|select|printf)$/;
+/** Commands that may set a variable which an argument names, as in `read NAME` and `printf -v NAME`. */
+const SETS_ITS_ARGUMENTS = /^(?:read|mapfile|readarray|getopts|for|select|printf)$/;
+/** `NAME=`, `NAME+=` or `NAME[1]=`, possibly after a quote. The group is the name. */
 const ASSIGNED = /^["']?(\w+)(?:\[.*\])?\+?=/;
 
 const listMatches = (text: string, pattern: RegExp): string[] =>
@@ -56,11 +58,12 @@ function listWrites(words: string[]): string[] {
   if (name === undefined) return listAssigned(words);
   // eval, a computed name and a name reference (-n) can set any variable.
   if (name === 'eval' || (DECLARES.test(name) && rest.some((word) => /[$`{]|^-n$/.test(word)))) return [ANY_VARIABLE];
-  if (DECLARES.test(name) || READS_INPUT.test(name)) return [...listAssigned(words), ...rest];
+  if (DECLARES.test(name) || SETS_ITS_ARGUMENTS.test(name)) return [...listAssigned(words), ...rest];
   // So can sourcing a stream, such as `source <(…)`.
   if (/^(?:\.|source)$/.test(name) && /^(?:<|\/dev\/)/.test(rest[0] ?? '<')) return [ANY_VARIABLE];
   if (name === 'set' && rest.includes('--')) return [ARGUMENTS];
   if (/^(?:cd|pushd|popd)$/.test(name)) return ['PWD'];
+  // `${NAME=default}` and `${NAME:=default}` assign the default.
   return listMatches(words.join(' '), /\$\{(\w+):?=/g);
 }
 
@@ -93,12 +96,15 @@ export class Outline {
   add(spans: TextRange[], gap: string): Statement {
     const [start, end] = [spans[0]?.start ?? 0, spans.at(-1)?.end ?? 0];
     const written = spans.map((span) => slice(this.#source, span));
+    // The following text is searched for a fallback or a function's `()`, so a short piece is enough.
     const after = this.#source.text.slice(end, end + 40);
+    // Without its comments, the gap has only separators such as `&&`, `;;` and brackets.
     const operators = gap.replace(/#.*/g, '');
     const isChained = /&&|\|\|/.test(operators);
     const document = this.#hereDocument;
     const words = document ? written : this.#followBlocks(written, operators, after);
     const text = words.join(' ');
+    // A plain `{ … }` group always runs and shares the script's variables, so it makes no difference.
     const blocks = this.#blocks.filter(({ kind }) => kind !== 'group');
     if (document || isChained) blocks.push(document ?? { kind: 'branch' });
     const hasFallback = FALLBACK.test(after);
@@ -128,6 +134,7 @@ export class Outline {
    */
   #followBlocks(written: string[], operators: string, after: string): string[] {
     const isChained = /&&|\|\|/.test(operators);
+    // The `()` of a function's definition opens no subshell.
     for (const [token] of operators.replace(/\(\s*\)/g, '').matchAll(/[()]|;;/g)) this.#follow(token, isChained);
     let words = written;
     if (words[0] === 'function' || /^ *\( *\)/.test(after)) {

@@ -48,6 +48,7 @@ import {
 } from './strict/script.ts';
 import { readEnvironmentFile, readUnit } from './unit.ts';
 
+// These limits, and the sizes in the `slice` calls below, only bound the work for a huge file.
 const MAX_VARIABLES = 200;
 const MAX_WORDS = 1000;
 const MAX_SOURCED = 20;
@@ -71,7 +72,7 @@ class ShellReader {
   readonly #notes: Note[];
   // Every assignment counts as exported: after `set -a`, in a crontab, in a unit's directives and in pasted text.
   #exportsAll: boolean;
-  /** The latest line that loads variables from something that could not be read. */
+  /** The latest line that loads variables from something unreadable. Only its name and position are filled in. */
   #sourced: Field | undefined;
   #sourcedCount = 0;
   #folder: string | undefined;
@@ -83,9 +84,11 @@ class ShellReader {
     this.outline = new Outline(source);
     this.#unit = readUnit(source);
     const launch = this.#unit ?? source.launch;
+    // A program that a unit or another file starts does not get the variables of the user's shell.
     this.#environment = new Map(Object.entries((!launch && source.environment) || {}));
     this.variables = source.launch?.variables ?? [];
     this.#exported = new Set([...this.#environment.keys(), ...this.variables.map(({ key }) => key)]);
+    // The last pattern is a first line such as `#!/bin/sh -a`, which acts like `set -a`.
     this.#exportsAll = !source.isFile || CRON_LINE.test(getOwnText(source)) || /^#!\S+ -\w*a/.test(getOwnText(source));
     this.#notes = [...(launch?.notes ?? [])];
     this.#folder = launch ? launch.folder : source.shell?.folder;
@@ -110,6 +113,7 @@ class ShellReader {
    */
   #readUnit({ files, dropped, variables, user, directives }: NonNullable<ReturnType<typeof readUnit>>): void {
     const source = this.#source;
+    // `dropped` are the lines that a later empty directive resets. A line that starts with ";" is a comment.
     const isActive = (at: number) => !dropped.some((each) => contains(each, at)) && !/^\s*;/.test(getLead(source, at));
     const lines = files
       .flatMap(({ part }) => splitCommands(source, part))
@@ -129,6 +133,7 @@ class ShellReader {
       const notes = isStray && previous && !isScript(source) ? [lostBackslash(previous, true)] : [];
       previous = spans.at(-1);
       // The prefixes "+" and "!" run a command as root. Parts of the sandbox still apply.
+      // "!!" does so only on systems without ambient capabilities, so it is ignored.
       this.#launch = { user: /[+!]/.test(directive.replace('!!', '')) ? 'root' : user, directives };
       this.outline.add(words, '');
       this.#visit(words, quoteUnitWord, { notes: [...notes, ...checkLineBreaks(source, spans, true)] });
@@ -224,22 +229,23 @@ class ShellReader {
    */
   #assign(words: Word[]): boolean {
     const [first] = words;
-    const typo =
+    const exportTypo =
       first && findMeant(first.text, ['export'])
         ? rename(this.#source, { ...first, name: first.text }, 'export')
         : undefined;
     const isPartOfAssignment = ({ text }: Word) =>
       ASSIGNMENT.test(text) || DECLARATION.test(text) || (first?.text === 'export' && /^[A-Z_\d]+$/.test(text));
-    if (!words.slice(typo ? 1 : 0).every(isPartOfAssignment)) return false;
+    if (!words.slice(exportTypo ? 1 : 0).every(isPartOfAssignment)) return false;
     const exports = this.#exportsAll || words.some(({ text }) => /^(?:export|-x|ENV)$/.test(text));
     for (const { text } of exports ? words : []) {
       this.#exported.add(text.split('=')[0] ?? '');
+      // `export NAME` after the assignment takes back the note that the variable is not exported.
       const earlier = this.#find(text);
       if (earlier)
         this.variables = this.variables.map((each) => (each === earlier ? { ...each, note: undefined } : each));
     }
     for (const field of readAssignments(this.#source, words)) {
-      if (!this.#exported.has(field.key)) field.note = typo ?? this.#describeUnexported(field);
+      if (!this.#exported.has(field.key)) field.note = exportTypo ?? this.#describeUnexported(field);
       this.#set(field);
     }
     return true;
@@ -248,6 +254,7 @@ class ShellReader {
   #readSourced(word: Word, path: string): void {
     const reference = { at: word.start, notes: [] as Note[] };
     const files = openFiles(this.#source, this.#folder ? joinPath(this.#folder, path) : path, reference);
+    // A file that could not be opened may add settings, which could explain a failed test.
     this.#notes.push(...reference.notes.map((note): Note => ({ ...note, doubt: 'additions' })));
     if (files.length === 0) this.#sourced = { ...word, key: '', name: word.text.split('=')[0] ?? '', values: [] };
     for (const file of files) {
@@ -268,6 +275,7 @@ class ShellReader {
     if ((isSourcing || isPastedUnitLine) && this.#sourcedCount++ < MAX_SOURCED) this.#readSourced(first, argument);
     if (name === 'cd' || name === 'pushd')
       this.#folder = joinPath(this.#folder ?? getFolder(this.#source), argument.replace(/^[-~]?$/, '$$HOME'));
+    // `set -a`, `set -ea` or `set -o allexport`; "+" in place of "-" turns it off.
     const allExport = name === 'set' ? /(?:^| )([-+])(?:[a-z]*a|o allexport)/.exec(names.join(' ')) : null;
     if (allExport) this.#exportsAll = allExport[1] === '-';
     if (/^(?:eval|export)$/.test(name) && argument.startsWith('$('))

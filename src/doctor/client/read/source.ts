@@ -60,7 +60,9 @@ export interface Source extends ReadOptions {
 /** The program refuses something (`refused`), does not get it (`lost`), or the doctor cannot see it. See notes.ts. */
 export interface Note {
   kind: 'refused' | 'lost' | 'unseen';
+  /** The offset in the source's text that the note is about. */
   at: number;
+  /** The sentence for the report. */
   fact: string;
   id?: CauseId;
   doubt?: Doubt | undefined;
@@ -76,7 +78,7 @@ export interface Note {
 export interface Launch extends Pick<Section, 'container' | 'user' | 'folder' | 'elsewhere'> {
   variables: Field[];
   notes: Note[];
-  /** It is given the folder of its configuration file. */
+  /** The program (Patroni) is started with a folder, and merges all YAML files in it. */
   mergesFolder?: true;
   /** The directives of its unit, some of which change what it can reach. */
   directives?: { name: string; value: string; start: number }[] | undefined;
@@ -123,6 +125,7 @@ type Role =
   | 'port'
   | 'scheme'
   | 'serverName'
+  /** The URL path of an HTTP request. */
   | 'path'
   /** True turns verification off. */
   | 'insecure'
@@ -139,6 +142,7 @@ type Role =
 
 export interface Rules {
   api: ClientApi;
+  /** The URL path that an HTTP client requests if no setting names one. Default: /version. */
   path?: string;
   /** The setting names of each role, in order of precedence. A new setting gets the first name that fits the format. */
   settings: Partial<Record<Role, string[]>>;
@@ -178,7 +182,7 @@ export interface ContainerNetworks {
 
 interface Container {
   mounts: ClientMount[];
-  /** Adds mounts. Present if all of them are known. */
+  /** Returns the changes that mount these paths too. Present only if all of the container's mounts are known. */
   mount?(paths: string[]): Splice[] | undefined;
   isPod?: true;
   hasOwnNetwork?: boolean;
@@ -285,7 +289,7 @@ export const getOwnText = (source: Source): string => slice(source, source.part)
 
 export const contains = ({ start, end }: TextRange, offset: number): boolean => start <= offset && offset < end;
 
-/** A variable or template that is still in the value. */
+/** A variable or template that is still in the value: `$NAME`, `$(…)`, `{{ name }}`, or systemd's `%h/`. */
 export const UNRESOLVED = /\$[\w{(]|\{[{$%]|%[A-Za-z]\//;
 
 export function getLineSpan(source: Source, offset: number): TextRange {
@@ -301,6 +305,7 @@ export const getLead = (source: Source, offset: number): string =>
 
 export const getIndent = (source: Source, offset: number): string => /^\s*/.exec(getLead(source, offset))?.[0] ?? '';
 
+/** Finds the last field of the first key that is set. A field with an empty value counts as not set. */
 export function findField({ fields }: Pick<Section, 'fields'>, keys: readonly string[] = []): Field | undefined {
   for (const key of keys) {
     const field = fields.findLast((each) => each.key === key && each.values[0]?.text !== '');
@@ -314,6 +319,6 @@ export const findText = (section: Pick<Section, 'fields'>, keys?: readonly strin
 
 export const isPlainWord = (text: string): boolean => /^[\w./][\w@+=:./-]*$/.test(text) && !text.endsWith(':');
 
-/** Whether a value is PEM or Base64 in place of a path. */
+/** Whether a value is PEM, Base64 or key material in place of a path. "LS0t" is "---" in Base64, as PEM begins. */
 export const isInline = (text: string): boolean =>
   /-----BEGIN|\n|^data:|^LS0t|^[\w+/=]{200}/.test(text) || hideKeys(text) !== text;

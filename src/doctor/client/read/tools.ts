@@ -12,7 +12,7 @@ import { readCurl, readEtcdctl, readRequest } from './tool-commands.ts';
 
 const etcdctlForms = (name: string) => [`--${name}`, toVariable(`etcdctl-${name}`)];
 
-/** The argument has etcdctl's rules for the v2 API. */
+/** Chooses etcdctl's rules by API version. These are the rules for v2; its row in `TOOLS` has those for v3. */
 const refineEtcdctl = readEtcdctl({
   api: 'http',
   path: '/v2/members',
@@ -32,7 +32,10 @@ const refineEtcdctl = readEtcdctl({
 
 const PYTHON_NAMES = { ca: 'ca_cert', certificate: 'cert_cert', key: 'cert_key' };
 
-/** Ansible passes the keyword arguments of this lookup on to python-etcd3. */
+/**
+ * Ansible passes the keyword arguments of `lookup('community.general.etcd3', 'key', ca_cert=…)` on to python-etcd3.
+ * `marker` matches the call up to its closing bracket, and `call` up to its first keyword argument.
+ */
 const ansibleLookup = guessed({
   marker: /\b(?:lookup|query|q)\( *['"](?:community\.general\.)?etcd3['"](?:[^()]|\([^()]{0,200}\)){0,999}/,
   names: PYTHON_NAMES,
@@ -40,7 +43,12 @@ const ansibleLookup = guessed({
   isInTemplate: true,
 });
 
-/** The part of a row that all libraries share. Their format is `guessed`, whose options guess-library.ts describes. */
+/**
+ * The part of a row that all libraries share. Their format is `guessed` (options: guess-library.ts): `marker` detects
+ * the library, `names` are its own names for the settings, and `tls` matches the setting that turns TLS on. The second
+ * group of `tls` matches only if that setting's value is built elsewhere, so that its files cannot be read here.
+ * @param output recognizes its messages in a pasted text; if several programs match, the lowest rank wins
+ */
 const library = (
   id: string,
   name: string,
@@ -92,6 +100,7 @@ export const TOOLS: Client[] = [
       },
       etcdctlForms,
     ),
+    // Any unknown flag or variable may be a wrongly named TLS setting.
     misplaced: /^--|^ETCDCTL_/,
   },
   {
@@ -152,6 +161,7 @@ export const TOOLS: Client[] = [
       { acceptsCommonName: true, needsPkcs8: true, withholdsCertificate: true },
       guessed({
         marker: /\bjetcd\b|\bClient\s*\.builder\(\)\s*\.(?:endpoints|target)/,
+        // `.sslContext(` with a builder, or `.sslContext(context)`.
         tls: /\.(sslContext)\((\w+(?:\(\))?\))?/,
         names: { ca: 'trustManager', certificate: 'keyManager', key: 'keyManager' },
       }),
@@ -181,6 +191,7 @@ export const TOOLS: Client[] = [
       { ...OPENSSL, completesChain: true },
       guessed({
         marker: /\bnew Etcd3\(/,
+        // `credentials: {`, or `credentials: value` and the shorthand `credentials,`.
         tls: /\b(credentials)(?:: *\{|(: *\w|,))/,
         names: { ca: 'rootCertificate', certificate: 'certChain', key: 'privateKey' },
       }),
@@ -208,6 +219,7 @@ export const TOOLS: Client[] = [
       {},
       guessed({
         marker: /\bclientv3\.(?:New|Config)\b/,
+        // `TLS: &tls.Config{`, or `TLS: config`.
         tls: /\b(TLS): *(?:&|(?!nil)(\w))/,
         names: { ca: 'TrustedCAFile|RootCAs', certificate: 'CertFile|Certificates', key: 'KeyFile|Certificates' },
       }),

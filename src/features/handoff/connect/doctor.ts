@@ -56,6 +56,7 @@ export async function diagnosePrograms(
     const currentCas = await listClientCas(state);
     // An older record lists no CAs, and does not count as lacking one.
     const lacksCurrentCa = ({ record }: Copy) => currentCas.some((ca) => record?.cas?.includes(ca) === false);
+    // A copy without `client` needs no certificate from this computer. A revoked one is renewed only on request.
     const outdatedCopies = copies.filter((copy) => copy.client && !copy.isRevoked && lacksCurrentCa(copy));
     return { findings: [...findings, ...outdatedCopies.map((copy) => describeOutdated(profile, copy))], gaps };
   } finally {
@@ -89,14 +90,14 @@ async function measure(
 ): Promise<ProgramDiagnosis> {
   const records = await readClientProcesses(state);
   // During a rotation, a new CA in a file is assumed to date from the file's last write.
-  const isRecent = (await state.cas.stored()) !== undefined;
+  const isRotating = (await state.cas.stored()) !== undefined;
   const readings: Reading[] = [];
   const gaps: string[] = [];
   for (const place of places) {
     try {
       const reading = await measureReader(place, getTransport(place), {
         before: findRecord(records, place),
-        isRecent,
+        isRecent: isRotating,
         signal,
       });
       if (reading) readings.push(reading);

@@ -2,7 +2,9 @@
 ## With --force-new-cluster, etcd applies every entry that its log marks as committed, and needs no other member. It has no
 ## network, and only root of this machine can reach it.
 ##
-## It needs `fail MESSAGE`, the functions of find-tools.sh and enter.sh, and the variables of read-login.sh.
+## It needs `fail MESSAGE`, and `enter` of enter.sh, which changes to a folder without following other accounts' links.
+## find-tools.sh sets `etcd` and `etcdctl`, and has `give`, which hands files to the account that runs them.
+## read-login.sh sets `certificate` and `key`: one pair that serves as the server's, the client's and the CA's.
 ## `member` is the process ID of the temporary etcd while it runs.
 member=
 
@@ -24,7 +26,7 @@ copy_log() { ! has_log "$1" || (enter "$1" >&2 && set +f && tar -cf - ./*.wal) |
 
 # Only the programs work in this folder.
 ## `within` runs a program in `box`, with a clean environment (`plain` of find-tools.sh). `ask` runs etcdctl against the
-## temporary etcd.
+## temporary etcd. `client:1` and `peer:1` are the names of Unix sockets in `box`.
 within() { (cd box && plain "$@"); }
 ask() { within "$etcdctl" --endpoints unixs://client:1 --cert root.pem --key root-key.pem --insecure-skip-tls-verify "$@"; }
 
@@ -46,6 +48,7 @@ start_member() {
   ## set), `isolated` asks `plain` for that instead.
   alone='' isolated=yes
   [ -n "$as" ] || ! unshare -n true 2>/dev/null || alone='unshare -n'
+  ## `launch=exec` makes `plain` replace the subshell, so that `member` is the ID of etcd itself. The quota is 64 GiB.
   # shellcheck disable=SC2209 # The variable holds the word.
   (cd box && launch=exec && plain $alone "$etcd" --name "$1" --data-dir data --force-new-cluster --quota-backend-bytes 68719476736 \
     --listen-client-urls unixs://client:1 --advertise-client-urls unixs://client:1 --listen-peer-urls unix://peer:1 \

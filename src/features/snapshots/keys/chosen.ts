@@ -59,7 +59,7 @@ export function chooseNames(
 
 /**
  * Compares the keys with the cluster's, a page at a time.
- * @param names sorted; the result has the same order
+ * @param names sorted; the result has the same order, but with `onlyDeleted` it omits the changed keys
  * @throws EndpointError; WizardError; the signal's reason
  */
 export async function inspectKeys(
