@@ -17,6 +17,7 @@ import { ProposalScreen } from './proposal-screen.tsx';
 
 export interface ImportProps {
   services: Pick<AppServices, 'findPacks' | 'readImport' | 'checkStatus'>;
+  /** @param hasData the file came with a snapshot of the cluster's data */
   onImported(name: string, status: ProfileStatus, hasData: boolean): void;
   onBack(): void;
 }

@@ -11,8 +11,8 @@ export type FileRole =
   | 'peer-key'
   | 'peer-ca'
   | 'client-crl'
-  /** The certificate that etcd presents when it acts as a client (--client-cert-file). */
   | 'peer-crl'
+  /** The certificate that etcd presents when it acts as a client (--client-cert-file). */
   | 'client-cert-of-server';
 
 /** Metadata and content of a certificate, key, CA or CRL file. */

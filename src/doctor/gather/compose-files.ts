@@ -65,7 +65,7 @@ function listCommands(source: Source, { node, container }: ManifestContainer) {
 function listFlags(source: Source, service: ManifestContainer): WrittenSetting[] {
   const fields = listCommands(source, service).flatMap(({ words }) => readFlags(source, words, BOOLEAN_FLAG));
   return fields.flatMap(({ key: name, start, values: [value] }) => {
-    // A switch has no value that could be replaced.
+    // A switch without "=" has no value that could be replaced: the reader gives it one that spans the flag itself.
     if (value === undefined || (value.start === start && BOOLEAN_FLAG.test(name))) return [];
     const splice = { ...rewrite(value, MARKERS.value), context: { start, end: value.end } };
     return { flag: name.replace(/^--?/, ''), name, value: value.text, splice };

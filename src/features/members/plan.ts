@@ -89,6 +89,7 @@ const planRemoval = ({ leaving }: ClusterView): Action[] =>
         commands: [quoteAll(['etcdctl', 'member', 'remove', formatMemberId(leaving.id)])],
         memberId: leaving.id,
         ...(leaving.clientUrls[0] !== undefined && { clientUrl: leaving.clientUrls[0] }),
+        // Rounds run in order, and the default is 1, so the removal comes before the hosts' other actions.
         round: 0,
       });
 

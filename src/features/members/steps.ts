@@ -81,6 +81,7 @@ export async function setOldAddress(
   { host, device, own: oldAddress = '', source, peers, stops }: ActionOf<'old-address'>,
 ): Promise<void> {
   const wasTouched = context.touched.has(host);
+  // The member is stopped first, because it cannot shut down cleanly without its address.
   if (stops) await context.service.stop(getTransport(context, host), { timeoutMs: STOP_MS, signal: context.signal });
   await runScript(context, host, SCRIPT, {
     args: [OLD_ADDRESSES_FILE, device, oldAddress, source, ...peers.map(({ before, now }) => `${before},${now}`)],

@@ -134,6 +134,7 @@ async function applySteps(io: CommandIo, prepared: PrepareRun, steps: readonly P
     all: allTasks,
     inFile: await listCredentialVariables(prepared.credentialsPath),
     saved: await listCredentialVariables(getSavedCredentialsPath(state.folder)),
+    // The line that the user still has to add to the profile, if any.
     missing: await saveLoginName(io, loaded),
     skipped: appliesChanges ? [] : changes,
   });

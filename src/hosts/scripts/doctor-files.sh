@@ -24,6 +24,8 @@ roots= mounts= blind= user= uid= gid= groups= walked= mounted= disks= process= r
 look() {
   place=$path
   [ "$1" != file ] || reported=$reported$NL$path
+  ## `resolve_mount` sets `place`, and `inner` to the container's path without links. `outside` sets `place` without
+  ## following links, to detect a dangling one.
   [ -z "$inside" ] || resolve_mount "$inside"
   if [ ! -e "$place" ]; then
     [ -z "$inside" ] || outside "$inside"
@@ -32,7 +34,10 @@ look() {
     else say absent "$path"; fi
     return 1
   fi
+  ## `examine` sets `real` (the path without links), `about` (the output of stat) and `size`.
   examine
+  ## A line of `walked` is the input of doctor-files-walk.sh: KIND, the path to report, the path to test, and its real
+  ## path. A line of `mounted` has the mounted folder before them, and the last two are relative to that folder.
   [ -n "$inside" ] || walked="$walked$NL$1$TAB$path$TAB$path$TAB$real"
   say stat "$path" "$1" "$about" "$real"
   # In folders mounted into a container its user's access is tested, unless the path has links.
@@ -78,6 +83,7 @@ is_signed_der() {
 ## the kind.
 public_file() {
   look file || return 0
+  ## A shortcut: `examine_all` has listed the files that have a PEM block, and those that have no private key.
   if has_line "$with_pem" "$place" && has_line "$without_key" "$place"; then send; return; fi
   if grep -qs 'PRIVATE KEY' "$place"; then
     # If key data is on the line of a marker, or the first marker is missing, the key cannot be cut out: nothing is sent.
@@ -136,21 +142,25 @@ data_folder() {
   ## type of its file system.
   there=$?
   [ -z "$process" ] || ! uses_other_database "$process" "$place" || say otherdatabase "$path"
+  ## `find_folder` uses `found` first, for the real path of the part that exists. `absent` is the rest of the path.
   [ -n "$inside" ] || { find_folder "$place"; cd /; say realpath "$path" "$found$absent"; }
   up=$place
   while [ ! -d "$up" ] && [ -n "$up" ]; do up=${up%/*}; done
+  ## The last mount point that contains the folder wins. /proc/mounts writes a blank as \040.
   while IFS=' ' read -r source point type rest; do
     while [ "$point" != "${point#*\\040}" ]; do point="${point%%\\040*} ${point#*\\040}"; done
     case $place/ in "${point%/}"/*) found=$type device=$source ;; esac
   done </proc/mounts
   disks=$disks${up:-/}$TAB${device-}$NL
   [ -z "$inside" ] || found=$(stat -f -c %T "${up:-/}" 2>/dev/null)
+  ## Block size, available blocks, total inodes and free inodes.
   say room "$path" "$(stat -f -c '%S %a %c %d' "${up:-/}" 2>/dev/null)" "$found"
   [ -n "$inside" ] || ! is_read_only "${up:-/}" || say readonly "$path"
   [ $there -eq 0 ] && [ -d "$place" ] || return 0
   set +f
   for entry in "$place"/member/wal/*.wal "$place"/*.wal; do [ -e "$entry" ] && { say wal "$path"; break; }; done
   set -f
+  ## The size of the database, and when the folder `member` was created.
   say space "$path" "$(stat -L -c %s "$place/member/snap/db" 2>/dev/null)" "$(stat -L -c %W "$place/member" 2>/dev/null)"
   [ -n "$user" ] && [ "$me" = 0 ] || return 0
   find "$place/member" -xdev ! -user "$user" 2>/dev/null |
@@ -305,6 +315,8 @@ if [ "$me" = 0 ] && [ -n "$uid" ] && [ "$uid" != 0 ]; then
   ## `closed` lists the folders that `guarded_keys` has searched.
   closed=
   # tell FROM: prints the denied paths with mode, owner and SELinux label.
+  ## It reads the output of `try`, followed by the line `tried` if the test could run. FROM is the mounted folder at
+  ## which paths with a leading dot start.
   tell() {
     while IFS=$TAB read -r key path which; do
       case $key in denied) ;; tried) say tried "$user"; continue ;; *) continue ;; esac

@@ -72,6 +72,7 @@ function findOtherDevice(text: string): string | undefined {
   return APPLIANCE_MAKERS.test(text) ? t`not a server, judging by its manufacturer` : undefined;
 }
 
+// These patterns match the titles of columns and fields after `normalizeTitle`: "MAC Address" is "macaddress".
 /** Columns and fields that only the output of a program has. */
 const OBSERVED = /^(?:(?:active)?mac(?:addr(?:ess)?)?|hw(?:addr(?:ess)?)|physicaladdress|ping|lastseen)$/;
 const STATE = /^(?:(?:power)?stat(?:e|us)(?:name)?|online)$/;

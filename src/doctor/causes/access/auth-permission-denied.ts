@@ -34,6 +34,7 @@ export const authPermissionDenied: Cause = {
   family: 'access',
   title: t`etcd authentication rejects the user, or denies this request`,
   explanation: t`TLS is fine. etcd authentication is enabled (auth enable), so every request needs a user, identified by name and password or, with --client-cert-auth, by the client certificate’s common name (CN). "permission denied" means that the user does not exist or has no role for this key or request; cluster management requires root. A login token expires after five idle minutes, and some clients do not log in again.`,
+  // `on: 'text'` matches a line's "message: error" instead of the line as printed. `blames: 'nobody'` names no host.
   patterns: [
     {
       match: /etcdserver: user name (?:is empty|not found)|authentication is enabled but no user/,
@@ -83,6 +84,7 @@ export const authPermissionDenied: Cause = {
       ]),
       on: 'text',
       blames: 'nobody',
+      // The wizard's own login attempt, which tests whether authentication is enabled, is no fault.
       when: ({ raw }) => !OWN_LOGIN.test(raw),
     },
     ...REFUSED_LOGINS,

@@ -24,17 +24,21 @@ fi
 [ -n "$how" ] || ! is_busy || exit "$status"
 ## Sets `every` (the interval in seconds), `folder` (of the snapshots), and the `copy_…` variables of the destination.
 . ./settings
+## `copies SECONDS ARGUMENT…` runs restic with a time limit. `explain STATUS FILE` prints why it has failed, beginning
+## with $LATE after a timeout. `list_copies` prints the names of the copies, the oldest first.
 . ./open-copies.sh
 . ../../../hosts/scripts/to-number.sh
 . ../../../hosts/scripts/is-read-only.sh
 
 # Another run may be at work.
+## Descriptor 9 holds the lock. `9>&-` below closes it for restic and its ssh, so that they cannot keep the lock.
 exec 9>"$secrets/lock"
 if ! command -v flock >/dev/null; then : # restic has locks of its own
 elif [ "$how" = begin ]; then flock 9
 else flock -n 9 || exit "$status"; fi
 ## `saved` and `file` are the time and the path of this host's latest snapshot, from the file `last`. `saved` is 0
 ## without one.
+## The second line of `last` is `saved TIME BYTES PATH`. `report` below writes the two lines of the file `copied`.
 saved=0 file=
 { { read -r _ && read -r _ saved _ file; } <last; } 2>/dev/null
 state=$(sed -n 's/^copies: \([a-z]*\) .*/\1/p' copied 2>/dev/null)
@@ -63,6 +67,7 @@ report() {
   [ -n "${INVOCATION_ID-}" ] || logger -t @SNAPSHOTS_UNIT@ -- "$2" 2>/dev/null
 }
 ## A failure is reported as `unready` during the setup, and in timer runs until the setup has succeeded.
+## `$how$state` tests both at once: a state alone means a timer run, whose `how` is empty.
 fail() { if [ "$how$state" = unready ] || [ "$how" = begin ]; then report unready "$1"; else report failed "$1"; fi; exit 1; }
 command -v restic >/dev/null || fail 'restic is not installed there'
 
@@ -93,6 +98,7 @@ copies 120 cat config --no-lock >/dev/null 2>"$work/errors" 9>&- || {
   fail "$copy_to cannot be used: $why"
 }
 # seconds NAME: when its data was saved.
+## A name is `CLUSTER-HOST-20250131T120000Z-rREVISION-CHECKSUM.db`.
 seconds() {
   to_number "$(date -u -d "$(printf '%s\n' "$1" | sed 's/.*-\(....\)\(..\)\(..\)T\(..\)\(..\)\(..\)Z-r.*/\1-\2-\3 \4:\5:\6/')" +%s)"
 }

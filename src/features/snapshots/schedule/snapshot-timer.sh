@@ -7,7 +7,10 @@ set -u
 umask 077
 LC_ALL=C; export LC_ALL
 cd @SNAPSHOTS_FOLDER@ || exit 1
+## `state` is the folder of this script and of its result file.
 state=$PWD
+## Sets `folder` and `prefix` (of the snapshots), `every`, `offset`, `keep`, and the member's `data` directory,
+## `endpoint`, `ca`, `cert` and `key`.
 . ./settings
 . ../../../hosts/scripts/enter.sh
 . ../../../hosts/scripts/find-tools.sh
@@ -20,6 +23,7 @@ how=${1-} work= unread= saved= bytes= file=
 { { read -r _ && read -r _ saved bytes file; } <last; } 2>/dev/null
 if [ -z "$file" ]; then
   # Set up again: the names, which only this script gives, sort by time.
+  ## Without a result file, earlier snapshots may still exist. The empty loop leaves the newest one in `file`.
   for file in "$folder/$prefix"-*T*Z-r*-*.db; do :; done
   if [ -f "$file" ]; then saved=$(stat -c %Y -- "$file") bytes=$(stat -c %s -- "$file"); else file=; fi
 fi
@@ -54,6 +58,7 @@ fi
 
 # The folder is made once: a disk that is not mounted later must not be replaced by a folder in its place.
 if [ "$how" = first ]; then
+  ## The subshell has a `fail` of its own, so that the reason is captured and reported only once.
   said=$(fail() { printf '%s\n' "$1"; exit 1; }; enter_or_create "$folder" 077 2>&1) || fail "$folder cannot be made: $said"
 fi
 [ -d "$folder" ] || fail "$folder is not there. Mount its disk, or make it again: sudo mkdir -p -m 700 $folder"
@@ -64,6 +69,7 @@ enter "$folder"
   fail "Other users can read $folder, and snapshots have all secrets of the cluster. Use a file system with owners, such as ext4"
 # On a network's disk root's files may belong to nobody, or to a number that only the server knows.
 owner=$(stat -c %u .)
+## 65534 is nobody. Any other owner is refused only if it is an account of this host.
 case $owner in
   "$(id -u)" | 65534) ;;
   *)
@@ -72,6 +78,7 @@ case $owner in
 esac
 
 # Leftovers of a power cut. Another run may be at work.
+## A work folder's name ends with the ID of its process. If that is still this script, the other run does the work.
 for left in "./.$prefix".*; do
   [ -d "$left" ] || continue
   case $({ tr '\0' ' ' <"/proc/${left##*.}/cmdline"; } 2>/dev/null) in *"${0##*/}"*) exit 0 ;; esac
@@ -94,6 +101,7 @@ prune() {
   done
 }
 
+## Tells `find_tools` that the programs must reach the running member, which rules out those from an image.
 needs_network=yes
 find_tools "${data-}" || fail "$missing"
 mkdir box || fail "$folder cannot be written to"
@@ -112,9 +120,11 @@ size=$(printf '%s\n' "$said" | sed -n 's/.*"dbSize":\([0-9]*\).*/\1/p')
 # A read with a majority: afterwards this member has every change that was acknowledged before.
 ask --command-timeout 60s get etcd-wizard --keys-only >/dev/null || fail "The cluster does not answer: $(why)"
 # In MiB. The rest is for the log of etcd, which may have the same disk.
+## The database rounded up, and 128 MiB more.
 needed=$((size / 1048576 + 129))
 has_room() { there=$(free ..); there=$((${there:-0} / 1024)); [ "$there" -ge "$needed" ]; }
 # Fewer may be wanted by now.
+## `keep` may have been lowered since the last run, so pruning first may free enough.
 has_room || { prune; has_room; } ||
   fail "$folder has $there MiB free, and $needed are needed. Keep fewer snapshots, or put them on another disk"
 if [ "$how" = first ] && [ "$size" -gt 16777216 ]; then

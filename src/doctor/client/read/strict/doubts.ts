@@ -35,6 +35,7 @@ const TAKES_OPERAND = /^(?:put|compact(?:ion)?|add|remove|update|promote|move-le
 
 /** The command in which a connection is written. Variables on their own have none. */
 export function findCommand(source: Source, { launch, start }: Section): ShellCommand | undefined {
+  // A section that was read from a command has that command as its `launch`.
   return readCommands(source).commands.find(
     (each) => each === launch && each.words.some((word) => contains(word, start)),
   );
@@ -46,8 +47,10 @@ const notFollowed = (at: number): Note => unclear(at, t`The doctor cannot tell h
 /** Whether the word is a key, a value, a backup file or a redirection, none of which affects the connection. */
 function isOperand(words: string[], index: number): boolean {
   const [word = '', previous = ''] = [words[index], words[index - 1]];
+  // A flag is no operand, and `"$@"` or `"${LIST[@]}"` may hold flags.
   if (/^["']?-|@/.test(word)) return false;
   // After these subcommands, a word is the operand only if no other follows: in "get $TLS key", the key comes later.
+  // A redirection or a flag does not count as another word.
   if (/^(?:get|del|watch|save)$/.test(previous)) return !/^(?!\d?[<>]|\/dev\/|-)./.test(words[index + 1] ?? '');
   return TAKES_OPERAND.test(previous) || words[index - 2] === 'put' || /^\d?[<>]/.test(word) || /[<>]$/.test(previous);
 }
@@ -58,6 +61,7 @@ function isOperand(words: string[], index: number): boolean {
 function listPassed({ defined }: Outline, { words }: Statement): string[] {
   const names = words.flatMap((word) => word.split(/[\s(]/));
   if (words[0] === 'alias' || !names.some((name) => defined.has(name))) return [];
+  // A variable other than `$@` may hold flags too, unless it stands where an operand does.
   const hasFlags = names.some(
     (word, index) => CONNECTION_FLAG.test(word) || (/^"?\$[^@]/.test(word) && !isOperand(names, index)),
   );
@@ -108,14 +112,17 @@ function checkStart(source: Source, { defined }: Outline, { start }: Section, co
   if (statement === undefined) return [];
   const index = words.findIndex((word) => contains(word, start));
   const program = words[index]?.text ?? '';
-  const isDefinition = statement.words[0] === 'alias' || statement.words[0] === 'command';
-  if (nesting === 'script' || (defined.has(program) && !isDefinition)) return [notFollowed(start)];
+  // The definition of an alias does not call it, and `command etcdctl` bypasses functions and aliases.
+  const usesRealProgram = statement.words[0] === 'alias' || statement.words[0] === 'command';
+  // `script`: the command is within a word, such as that of `sh -c "…"`, which has branches or functions.
+  if (nesting === 'script' || (defined.has(program) && !usesRealProgram)) return [notFollowed(start)];
   // The reader ends a command at a substitution that it cannot split.
   const isInBackticks = getLead(source, statement.start).endsWith('`');
   if (!isInBackticks && /^(?:[ \t]|\\\n)*[(`]/.test(source.text.slice(statement.end, statement.end + 99)))
     return [notFollowed(start)];
   // Only the tools have a wrapper to check. Other programs are recognized by a flag, not by their name.
   if (!/(?:etcdctl|curl|wget)$/.test(program)) return [];
+  // A command in `$(…)` runs on its own, so the words of the command around it are no wrapper.
   const before = words
     .slice(nesting === 'substitution' ? outerCount : 0, index)
     .map(({ text }) => text)
@@ -144,6 +151,7 @@ function checkArguments(source: Source, words: Value[]): Note[] {
     if (isValue || isOperand(texts, index) || isRedirection) return [];
     const fact = t`The doctor cannot tell which arguments this command gets.`;
     if (COMPUTED_FLAGS.test(word.text) && /[${]/.test(slice(source, word))) return unclear(word.start, fact);
+    // An unknown variable or substitution, other than the script's own arguments, can only add settings.
     return /^\$(?!\{?[@*\d])/.test(word.text) ? unclear(word.start, fact, 'additions') : [];
   });
 }
@@ -154,6 +162,7 @@ export function listDoubts({ source, section, rules }: ConnectionSettings, confi
   const { outline } = readCommands(source);
   const command = findCommand(source, section);
   const isWholeScript = isScript(source) || isShellFile(source) || readUnit(source) !== undefined;
+  // Outside a script, only a command line has shell constructs to doubt.
   if (!isWholeScript && !(section.words && command?.statement)) return [];
   if (outline.statements.length > MAX_STATEMENTS) return [notFollowed(section.start)];
   // The settings that are environment variables. "URL" is only the reader's key for the argument of curl or wget.
