@@ -36,7 +36,9 @@ export async function readJoiningHosts(
   lookups: HostLookups,
 ): Promise<Result<HostAnswer[]>> {
   const { list, resolved } = await lookUpHosts(text, members, lookups);
-  const { hosts, failed } = parseHosts(list, members, resolved, true);
+  // A host without a typed name is marked, so that its own hostname replaces the generated name later.
+  const marksUnnamed = true;
+  const { hosts, failed } = parseHosts(list, members, resolved, marksUnnamed);
   if (failed.length === 0 && hosts.length > members.length) return succeed(hosts.slice(members.length));
   return fail(describeFailures(failed) ?? t`Type one host, such as pi@10.0.11.4.`);
 }

@@ -35,7 +35,10 @@ export const listOffHosts = (evidence: Evidence): string[] =>
     return lacksSsh(sshError) && isSilent ? name : [];
   });
 
-/** SSH fails, and etcd could not be tried: members may have names that only their hosts resolve. */
+/**
+ * Lists the hosts on which SSH fails, and whose etcd could not be tried: members may have names that only their hosts
+ * resolve. It applies only to a cluster that has a profile and has run before.
+ */
 export function listUndialedHosts(evidence: Evidence): string[] {
   if (evidence.source !== 'profile' || evidence.isNotSetUp) return [];
   return evidence.members.flatMap(({ name, sshError }) =>
@@ -62,7 +65,9 @@ export const isSkipped = ({ sshError, isReinstalled }: MemberEvidence): boolean 
 export function canRepair({ members }: Evidence): boolean {
   // `answersAs` is set if another member's host answers at this member's address.
   if (members.some(({ answersAs }) => answersAs !== undefined)) return false;
+  // A skipped member still counts toward the majority if it serves.
   const present = members.filter((member) => !isSkipped(member) || member.sample?.quorumRead);
+  // The second comparison matters only if there are no members at all.
   return present.length >= getQuorum(members.length) || present.length === members.length;
 }
 
@@ -126,7 +131,10 @@ export function decideOnRescue(evidence: Evidence): RescueDecision {
   return { verdict: isEnough ? 'may-form-quorum' : 'needed', members: remainingMembers.map(({ name }) => name) };
 }
 
-/** @returns the unreachable hosts, if the others are too few for a quorum and one of them may have the data */
+/**
+ * @returns the unreachable hosts that a rescue would give up. Empty unless the remaining members are too few for a
+ * quorum, and at least one remains to provide the data.
+ */
 export function listHostsToGiveUp(evidence: Evidence): string[] {
   const lost = findLostHosts(evidence);
   if (lost?.problem !== 'unreachable' || lost.others !== 'no-quorum') return [];

@@ -17,13 +17,15 @@ const PROBE = /^(?:prober |health check for peer|failed to (?:reach the peer|dia
 export const isFromItself = ({ remote, host, message }: LogLine, lines: Lines): boolean =>
   remote !== undefined &&
   (remote === host || /^(?:127\.|::1$|localhost$)/.test(remote) || isServedAt(remote, lines)) &&
+  // "rejected connection on peer endpoint" is about the peer port, which the gateway never dials.
   !/peer endpoint/.test(message);
 
 export const isOwnUsageRefused = (line: LogLine, lines: Lines): boolean =>
   INCOMPATIBLE_USAGE.test(line.error) && isFromItself(line, lines);
 
 /**
- * Whether the gateway, a client or a peer has logged a TLS error of its own. That shows who presented the certificate.
+ * For the gateway, clients and peers: whether each has logged a TLS error of its own, which shows who presented the
+ * certificate. The programs `etcdctl` and `go` (any other Go client) log the same gRPC errors as the gateway.
  */
 const listComplaints = memoizeByLog((lines) => ({
   ofGateway: lines.some(
@@ -52,6 +54,10 @@ export const isRefusedGateway = (line: LogLine, lines: Lines): boolean =>
 type Presenter = 'peer' | 'gateway' | 'client';
 type Decision = readonly [Presenter, Certainty];
 
+/**
+ * Lists who may have presented the certificate that this line rejects. The line's `side` says which end of the
+ * connection logged it, and is undefined if that is unknown.
+ */
 function findPresenters(line: LogLine, lines: Lines): readonly Decision[] {
   const { side, port, message } = line;
   if (side === undefined) return PROBE.test(message) ? [['peer', 'proved']] : [['client', 'possible']];

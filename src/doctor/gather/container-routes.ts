@@ -1,6 +1,9 @@
 /**
  * Containers have names and addresses that mean nothing outside their network. The doctor reaches them through their host, and looks
  * names up as a container would.
+ *
+ * A container's `networks` are those that it has joined, each with its address and names there. Its `network` has its
+ * addresses and published ports, and is absent if it uses the host's network.
  */
 
 import { t } from '../../base/language.ts';
@@ -42,7 +45,10 @@ function findDialAddress({ member, network }: Neighbor): Omit<ContainerRoute, 'h
   return isBridge ? { address: network.address } : { obstacle: 'unreachable' };
 }
 
-/** Lists where each name and address that the member's container knows leads to, as seen from the host. */
+/**
+ * Lists where each name and address that the member's container knows leads to, as seen from the host.
+ * @param givenUrl the client URL that the user has named. It gets no loopback route, as it is meant as typed.
+ */
 function listRoutes(member: MemberEvidence, neighbors: readonly Neighbor[], givenUrl?: string): ContainerRoute[] {
   const routes: ContainerRoute[] = neighbors.flatMap((neighbor) => {
     const { aliases, address, fixedAddress } = neighbor.network;
@@ -126,6 +132,7 @@ export function addContainerRoutes(
  * Lists the member's loopback URLs that must be dialed from its host. On this computer, another etcd may answer there.
  */
 function listLoopbackUrls({ login, clientUrl, peerUrl }: MemberEvidence, given: GatherTarget | undefined): string[] {
+  // Only a member whose host was inspected over SSH has a login.
   if (login === undefined) return [];
   return [clientUrl ?? [], peerUrl ?? []].flat().filter((url) => {
     // '-' stands for an invalid URL: it is neither loopback nor a wildcard.
@@ -136,14 +143,14 @@ function listLoopbackUrls({ login, clientUrl, peerUrl }: MemberEvidence, given: 
 
 /** Leaves out the failures that come from a container's network, and say nothing about its etcd. */
 export function dropContainerNoise(dials: readonly DialEvidence[], members: readonly MemberEvidence[]): DialEvidence[] {
-  return dials.filter(({ to, port, stage, plain }) => {
+  return dials.filter(({ to, port, stage, plain: plainTextAnswer }) => {
     const member = members.find(({ name }) => name === to);
     if (member?.container?.network === undefined) return true;
     // Between two starts, the engine's proxy accepts a connection and closes it.
-    if (member.process === undefined) return plain !== 'closed';
+    if (member.process === undefined) return plainTextAnswer !== 'closed';
     // The only member has no peers, so its peer port is rarely open outside the container.
     const isAlone = members.length === 1 && (member.memberList ?? parseInitialCluster(member)).length <= 1;
-    return !(isAlone && port === 'peer' && (stage === 'dns' || stage === 'tcp' || plain === 'closed'));
+    return !(isAlone && port === 'peer' && (stage === 'dns' || stage === 'tcp' || plainTextAnswer === 'closed'));
   });
 }
 

@@ -1,6 +1,7 @@
 /**
  * Builds the input of the host script that inspects etcd's files and logs. Each "question" is one line of that input: a
- * kind, such as `key` or `journal`, and its arguments.
+ * kind, such as `key` or `journal`, and its arguments. The loop near the end of hosts/scripts/doctor-files.sh shows
+ * what each kind does.
  */
 
 import { posix } from 'node:path';
@@ -37,6 +38,7 @@ export function listQuestions(target: InspectionTarget): HostQuestion[] {
     ...(etcd?.container?.mounts ?? []).map(
       ({ containerPath, hostPath }): HostQuestion => ['mount', containerPath, hostPath],
     ),
+    // The container's root folder as the host sees it: below /proc while it runs, or else its layers.
     ...(etcd?.container?.roots ?? []).map((root): HostQuestion => ['root', root]),
     // The account whose access to the files is tested.
     ...(user?.ids === undefined ? [] : ([['ids', user.ids, user.groups ?? '']] as const)),
@@ -45,6 +47,7 @@ export function listQuestions(target: InspectionTarget): HostQuestion[] {
     ...(etcd ? listFileQuestions(etcd) : []),
     ...(etcd && target.needsResources ? listResourceQuestions(etcd) : []),
     ...listLogQuestions(target),
+    // The kernel's messages about a killed or denied etcd, and about disk errors.
     ['kernel', ''],
   ];
 }
@@ -54,7 +57,7 @@ export function getTestUser({
   process,
   manager,
   container,
-  user: starter,
+  user: userWithoutService,
 }: EtcdInstance): { name: string; ids?: string; groups?: string } | undefined {
   if (process) {
     const { uid, gid, groups, user, canReadAll } = process;
@@ -64,10 +67,11 @@ export function getTestUser({
     return { name: user, ...(uid !== undefined && gid !== undefined && { ids: `${uid} ${gid}`, groups }) };
   }
   // etcd is stopped, so the user is the one that its next start would have.
-  const { user = starter, groups, dynamicUser, capabilities = '' } = manager?.launch ?? {};
+  const { user = userWithoutService, groups, dynamicUser, capabilities = '' } = manager?.launch ?? {};
   if (container) {
     const [, uid, gid = '0'] = /^(\d+)(?::(\d+))?$/.exec(user ?? '') ?? [];
-    // With a user namespace, as in rootless containers, the container's IDs are other IDs on the host.
+    // With a user namespace, as in rootless containers, the container's IDs are other IDs on the host. Only a
+    // rootless container has an `owner`, and `hasOwnUsers` marks any other user namespace.
     const hasHostIds =
       manager?.kind === 'static-pod' || (manager?.owner === undefined && manager?.container?.hasOwnUsers === false);
     if (uid === undefined || Number(uid) === 0 || !hasHostIds) return undefined;
@@ -117,6 +121,7 @@ function listResourceQuestions(etcd: EtcdInstance): HostQuestion[] {
     ...onHost.map(({ place }): HostQuestion => ['linked', place.path]),
     ...unique(onHost.map(({ place }) => place.path)).map((path): HostQuestion => ['namesake', path]),
     ['users', ''],
+    // Makes the log questions that follow also search for the entries of the member list.
     ['entries', ''],
     ...['etcdctl', 'curl', 'kubeadm'].map((name): HostQuestion => ['tool', name, posix.resolve('/', programFolder)]),
   ];
@@ -164,7 +169,7 @@ export function locateSetting(etcd: EtcdInstance, flag: string): FileLocation | 
 }
 
 function listLogQuestions({ etcd, others, found }: InspectionTarget): HostQuestion[] {
-  // Another instance that should run but does not may be the cause.
+  // Another instance that should run but does not may be the cause. An idle one is not started at boot.
   const failing = others.filter(
     (each) =>
       !each.process && each.manager && !each.manager.isIdle && (etcd === undefined || isConflicting(etcd, each)),
@@ -204,6 +209,7 @@ function listKubernetesLogs({ name, rancher, launch }: EtcdService): HostQuestio
 
 /** Where each kind of manager collects the output of its etcd. */
 const MANAGER_LOGS: Record<EtcdService['kind'], (manager: EtcdService) => HostQuestion[]> = {
+  // `invocation` is systemd's id of the present start. Without it, the script reads the unit's log of this boot.
   systemd: ({ name, invocation = '' }) => [['journal', `${name}.service`, invocation]],
   // Its log files are among the settings of the service.
   openrc: () => [],

@@ -23,8 +23,9 @@ export async function listUpgrades(io: CommandIo, name: string): Promise<Upgrade
   const loaded = await openProfile(io, name);
   const { install, archives: profileArchives } = loaded.profile.etcd;
   const archives = install === 'archive' ? profileArchives : [];
+  // The version in the name of the profile's archive. A cluster that is installed from packages has none.
   const present = parseReleaseName(archives.map(getArchiveSource)[0] ?? '')?.version;
-  // Building the request throws if `upgrade` would refuse this cluster.
+  // Building the request throws if `upgrade` would refuse this cluster. The request itself is not used.
   await buildRequest(io, loaded, name, { to: present });
   // Without a version in an archive's name, the proposals start from the oldest version that the members run.
   if (present === undefined) {
@@ -46,8 +47,10 @@ export async function listUpgrades(io: CommandIo, name: string): Promise<Upgrade
       ? undefined
       : releasesByArch.reduce((common, each) => common.filter((one) => each.includes(one)));
   const isOfficial = archives.every(({ url }) => url?.startsWith(`${RELEASES_URL}/`));
+  // With neither official nor local archives, `listNextReleases` uses its built-in table of releases.
   const next = listNextReleases(present, isOfficial ? await listPublished(io, present) : localReleases);
   const recommended = next.filter((each) => rateRelease(each).isRecommended);
+  // The first release is the newest patch of the nearest minor version.
   const describeQuality = (index: number): string => {
     if (recommended.length === 0) return t` (has known bugs)`;
     return index === 0 ? t` (recommended)` : '';

@@ -1,5 +1,8 @@
 ## Part of the facts script, only for the question `discover`: finds an etcd that K3s, RKE2, k0s, a static pod, Docker
-## or Podman runs.
+## or Podman runs. It uses these functions of the other parts:
+## - `text PATH [CONTAINER [PLACE]]` adds a file to those that are read later. PLACE is its path on the host.
+## - `configs` prints the configuration files that its input names.
+## - `as_owner USER TOOL WORDS...` runs a tool as that user, or as this session's if USER is empty.
 
 IFS=" $TAB$NL"
 set +f
@@ -25,6 +28,7 @@ for folder in $folders; do
   # The kubelet ignores dot files.
   for path in "${folder%/}"/*; do
     [ -f "$path" ] && grep -qs etcd "$path" || continue
+    ## `seen` lists the manifests reported so far, because a folder may be in `folders` twice.
     case $NL$seen$NL in *"$NL$path$NL"*) continue ;; esac
     seen=$seen$NL$path
     pods=yes
@@ -69,6 +73,7 @@ read_compose() {
   IFS=$NL
   for path in $(printf '%s\n' "$labels" | cut -f3 | tr , '\n' | grep -E '\.ya?ml$' | head -n 5); do
     case $path in /*) ;; *) path=${folder%/}/${path#./} ;; esac
+    ## The owner of a rootless container chooses this path, so root reads it only if that user can.
     [ -z "$1" ] || su -s /bin/sh "$1" -c 'test -r "$0"' -- "$path" 2>/dev/null || continue
     text "$path" compose
   done
@@ -77,7 +82,9 @@ read_compose() {
 # report_containers USER TOOL: reports the user's etcd containers, running or not.
 report_containers() {
   has_plugin=
+  ## Containers named k8s_… belong to pods, which are reported above.
   for id in $(as_owner "$1" "$2" ps -a --no-trunc --format '{{.ID}} {{.Image}} {{.Names}}' 2>/dev/null | grep -i etcd | grep -v -i -E 'etcd-wizard|etcdctl| k8s_' | cut -d' ' -f1 | grep -E '^[0-9a-f]+$' | head -n 15); do
+    ## INSPECT_TEMPLATE prints one JSON object, a quoted line for each variable, `mount` lines and a `compose` line.
     inspection=$(as_owner "$1" "$2" inspect --type container --format '@INSPECTED@' "$id" 2>/dev/null | head -c 262144)
     [ -n "$inspection" ] || continue
     read_compose "$1" "$2"
@@ -85,7 +92,9 @@ report_containers() {
     printf '%s\n' "$inspection" | grep -E '^(\{|"ETCD_)' | grep -v -E '^"[^=]*(PASSWORD|SECRET)' | base64
     ## Longest first, as `resolve_mount` needs them. It sets `place` to the host's path of a file in the container.
     mounts=$(printf '%s\n' "$inspection" | sed -n "s/^mount$TAB//p" | awk '{ print length($0) "\t" $0 }' | sort -rn | cut -f2-)
+    ## Without `roots`, `resolve_mount` finds only files in mounts, not those of the image.
     roots=
+    ## The sed script cuts the JSON off after the command and its arguments.
     for path in $(printf '%s\n' "$inspection" | grep -E '^(\{"Name|"ETCD_CONFIG_FILE=)' | sed 's/"Config".*//; s/"Image".*//' | tr '"' '\n' | configs); do
       resolve_mount "$path"
       [ -n "$place" ] || continue

@@ -1,4 +1,6 @@
 ## Part of doctor-files.sh: finds the certificates and keys that no setting names, such as a CA's key and clients' files.
+## doctor-files.sh provides `key_file` and `public_file`, which report the file in `path`, and two lists: `questions`,
+## the lines of its input, and `reported`, the paths reported so far. doctor-files.ts fills in the limits.
 
 ## `searched` lists the folders done so far, and `budget` is the number of files that may still be reported.
 searched= budget=@SEARCHED@
@@ -6,6 +8,7 @@ searched= budget=@SEARCHED@
 report_files() {
   # A larger folder is a system's store.
   [ $# -le @NEARBY@ ] || return 0
+  ## These paths are the host's, so the variables that locate a file in a container are cleared.
   inside= from=
   for path; do
     case $path in *"$NL"* | *"$TAB"*) continue ;; esac
@@ -52,6 +55,7 @@ find_namesakes() {
   fi
   [ -n "$around" ] || return 0
   # Beside a folder that is in use, the others hold old copies. Those in /etc belong to other programs.
+  ## Without FOLDER, subfolders are skipped if the missing file's folder exists, or if `around` is directly below /.
   if [ -z "$2" ] && { [ -d "$own" ] || [ -z "${around%/*}" ]; }; then set -- "$around/$wanted"
   else set +f; set -- "$around/$wanted" "$around"/*/"$wanted"; set -f; fi
   for other; do
@@ -64,6 +68,7 @@ find_namesakes() {
 }
 # Reports the key that the user has named, by its full path, and the files that may hold its certificate.
 given_key() {
+  ## `path` is the value of the question `cakey`.
   case $path in /*) ;; *) path=$PWD/$path ;; esac
   around=${path%/*}
   say cakey "$path"

@@ -35,6 +35,7 @@ const listHaproxyConfigs = ({ args }: CommandLine): string[] => [
   ...(args.includes('--') ? args.slice(args.indexOf('--') + 1) : []),
 ];
 
+/** `ClientProgram` (../types.ts) explains the fields of `program`; `Client` (row.ts) and its `Rules` the others. */
 export const PROXIES: Client[] = [
   {
     program: {
@@ -43,6 +44,7 @@ export const PROXIES: Client[] = [
       limits: { ...OPENSSL, ignoresIpSans: true, needsCa: true },
       isProxy: true,
       service: 'nginx',
+      // With `reloadSign` below, a reload takes the place of the restart if the service supports one.
       reload: 'restart',
       daemon: {
         executables: ['nginx', 'openresty'],
@@ -67,7 +69,9 @@ export const PROXIES: Client[] = [
     signature: /^[ \t]*(?:upstream \S+ \{|(?:proxy|grpc)_ssl_\w+ .*;)/m,
     check: checkNginx,
     api: 'http',
+    // It also proxies servers other than etcd.
     isGeneral: true,
+    // Relative paths start at the configuration's folder, and the server is verified only if a setting says so.
     base: 'config',
     verifies: false,
     settings: {
@@ -82,6 +86,7 @@ export const PROXIES: Client[] = [
           verify: ['verify'],
           passphrase: ['password_file'],
         },
+        // nginx.ts reads grpc_ssl_* under these names too.
         (name) => [`proxy_ssl_${name}`],
       ),
     },
@@ -120,6 +125,7 @@ export const PROXIES: Client[] = [
     check: checkHaproxy,
     api: 'http',
     isGeneral: true,
+    // Without a `serverName` setting, it checks no name in the server's certificate.
     expectedName: false,
     settings: {
       hosts: ['server'],

@@ -126,6 +126,7 @@ function planMembers(withoutMove: Cluster): Repair {
   const { members, own } = planned;
 
   const restarted = listRestarted(members, cluster);
+  // A member whose entry in the member list changes to https is interrupted too, since its listener has to change.
   const interrupted = members.filter((each) => restarted.includes(each) || each.registration?.isToHttps);
   const restartLosses = checkRestarts(interrupted, cluster);
   const clientLosses = checkClients(own, { ...cluster, authorities, changes: members });
@@ -138,7 +139,7 @@ function planMembers(withoutMove: Cluster): Repair {
   return writeSteps(planned, restarted, cluster);
 }
 
-/** Like `planChanges`, but if that fails with no known CA while files are missing, the error names those files. */
+/** Like `planChanges`, but if that fails while files are missing and no client CA is known, the error names them. */
 function planWithPresentFiles(cluster: Cluster, authorities: Authorities): Planned {
   try {
     return planChanges(cluster, authorities);
@@ -158,7 +159,9 @@ function writeSteps(planned: Planned, restarted: readonly MemberChange[] | undef
   const records = createHostRecords(members, cluster);
   const files = planFileSteps(program ? [...changes, program] : changes, records, cluster);
   // Certificates come first: open connections outlast a bad one, but a restarted member could not open new ones.
+  // 'first' selects the files that wait neither for their member's restart nor for all members to trust a new CA.
   const installs = changes.flatMap((change) => files.install('first', change));
+  // `leavesStarts` is true if the user starts all of these members by hand.
   const listRestarts = (stopping: readonly MemberChange[]) =>
     leavesStarts(members, stopping)
       ? listManualSteps(stopping, records, files, cluster.evidence)
@@ -222,6 +225,7 @@ export function listOpenConsents(evidence: Evidence, findings: readonly Finding[
 
 export type HostConsent = Consent & { host: string };
 
+/** Whether the member's host was searched for a repair's `resources`, and its settings and files could be read. */
 const isInspected = (member: MemberEvidence): boolean =>
   member.resources !== undefined &&
   hasKnownSettings(member) &&
@@ -236,8 +240,11 @@ function assertRepairable(cluster: Cluster): void {
 }
 
 /** A client may borrow the files of K3s or RKE2, which its repair must not change. */
-function assertNoRancherFiles({ installations, opened }: ProgramChange, { members }: Evidence): void {
-  const paths = [...installations.map(({ target }) => target.path), ...opened];
+function assertNoRancherFiles(
+  { installations, opened: pathsWithNewAccess }: ProgramChange,
+  { members }: Evidence,
+): void {
+  const paths = [...installations.map(({ target }) => target.path), ...pathsWithNewAccess];
   for (const rancher of members.flatMap(({ manager }) => manager?.rancher ?? []))
     if (paths.some((path) => `${path}/`.startsWith(`${rancher.dataDir}/server/`)))
       throw new NoStepsError(explainOwnership(rancher));

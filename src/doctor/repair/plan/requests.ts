@@ -1,6 +1,9 @@
 /**
  * Builds the curl and etcdctl commands with which a repair talks to a member: health checks, state, snapshots and
  * member updates. It uses whichever tool and client certificate the host has, or else this computer's.
+ *
+ * A `MemberChange` describes the member after the repair: `ports` are those that use TLS, `trusts` has the CAs of each
+ * port, and `presents` its chain. So `presents.client` is the server certificate's chain on the client port.
  */
 
 import { t } from '../../../base/language.ts';
@@ -32,6 +35,7 @@ const DENIAL = 'etcdserver: (user name is empty|permission denied)';
 
 /** Whether acting as etcd's root user needs a password. Without --client-cert-auth, etcd does not derive a user from a certificate. */
 export function needsPassword(member: MemberEvidence, { evidence }: Cluster): boolean {
+  // etcd's users and roles have denied a read that was made from the member's own host.
   if (member.hostAnswers?.isDenied) return true;
   return hasDeniedRequest(evidence) && !isFlagOn(member, 'client-cert-auth');
 }
@@ -86,6 +90,7 @@ function listClients(change: MemberChange, cluster: Cluster): Client[] {
 function chooseHttpUrl({ member, presents }: MemberChange, url: string): string | undefined {
   const httpUrls = getSettingUrls(member, 'listen-client-http-urls');
   if (httpUrls.length === 0) return url;
+  // In a container with its own network, these are not the host's addresses.
   if (member.container?.network) return undefined;
   const [leaf] = presents.client ?? [];
   const clientHost = parseUrl(url)?.host ?? '';
@@ -171,6 +176,7 @@ export function findHostFiles(
     const issued = installations.find(({ target }) => target.path === file?.path)?.issuance;
     const usages = issued?.usages ?? first?.info.extendedKeyUsage;
     if (key === undefined || first === undefined || usages?.includes('clientAuth') === false) return false;
+    // For a certificate that has yet to be issued, `first` is its signer, whose names say nothing about it.
     if (!issued && allowedNames.length > 0 && !allowedNames.some((name) => isValidForHost(first.info, name)))
       return false;
     return findChain(first, trusts.client ?? [], rest) !== undefined;
@@ -229,6 +235,7 @@ export function formatUserCommand(change: MemberChange, cluster: Cluster): strin
   return curl && httpUrl && asRoot(member, `curl${route}${options} ${toWord(`${httpUrl}/health`)}`);
 }
 
+/** curl on the member's plain HTTP metrics port, which needs no certificate. etcd must use the host's network. */
 function findMetricsClient({ member }: MemberChange): Client | undefined {
   const metrics = getSettingUrls(member, 'listen-metrics-urls').find(
     ({ scheme, host }) => scheme === 'http' && !isWildcardAddress(host),
@@ -241,7 +248,8 @@ function findMetricsClient({ member }: MemberChange): Client | undefined {
 export function formatHostCheck(change: MemberChange, cluster: Cluster): string | undefined {
   const [leaf] = change.presents.client ?? [];
   const host = parseUrl(chooseUrl(change, change.member.clientUrl ?? ''))?.host ?? '';
-  // An undo brings back a certificate that may lack the member's address, which says nothing about its health.
+  // An undo brings back a certificate that may lack the member's address, which says nothing about its health. In
+  // that case, `awaitsCertificate` makes the command skip verification.
   const awaitsCertificate = leaf !== undefined && !isValidForHost(leaf.info, host);
   const client = findMetricsClient(change) ?? findHostClient({ ...change, awaitsCertificate }, cluster);
   return client && formatHealthCheck(client, isLearner(cluster.evidence, change.member));

@@ -3,10 +3,13 @@
 ##   absent SCRIPT                        there is no trace of it
 ##   incomplete SCRIPT                    a backup that it would put back is gone
 ##   same|changed content|access PATH     whether a file is still as the repair left it
+##   end                                  the report is complete
 ## SCRIPT.sum has the checksums after the repair, SCRIPT.modes has "uid:gid:mode path", and a script that has run is SCRIPT.done.
 
 # The script compares each replaced file with its copy, whose name begins with two numbers.
 has_copies() {
+  ## $1 is an undo script, with a line `cmp -s COPY FILE || …` for each file. COPY is beside the script, and is named
+  ## STEP.NUMBER-NAME. COPY.undone is no backup: it holds what an undo has overwritten.
   sed -n 's|^cmp -s [^ ]*/\([0-9]*\.[0-9]*-\).*|\1|p' "$1" | while read -r prefix; do
     find "${1%/*}/" -name "$prefix*" ! -name '*.undone' | grep -q . || exit 1
   done
