@@ -90,9 +90,7 @@ class RepairSession {
   readonly #options: InspectOptions;
   readonly #job: RepairJob;
   readonly #notes: ReportSection[] = [];
-  /**
-   * The plans that have run, each as its joined `words` (a sentence for each change). One that recurs has not helped.
-   */
+  /** The plans that have run, as their joined `words` (a sentence for each change). A recurring one has not helped. */
   readonly #triedPlans = new Set<string>();
   /** For each finished round, the faults that it set out to repair. */
   readonly #faultsByRound: string[][] = [];
@@ -137,17 +135,17 @@ class RepairSession {
       if (result === 'failed' || this.#manualStarts.length > 0) break;
     }
     const hasRun = outcome === 'repaired' || outcome === 'failed';
-    const review = async (now: EndpointsInspection) =>
-      dismissGuesses(before.diagnosis, dropTriedSteps(now, this.#exhaustedPlans));
+    const review = async (latest: EndpointsInspection) =>
+      dismissGuesses(before.diagnosis, dropTriedSteps(latest, this.#exhaustedPlans));
     const after = hasRun ? await this.#withKeys(gathered, review) : before;
     const replaceNotes = explainOtherCluster(after.diagnosis, this.#given);
     const notes = [...this.#notes, ...this.#manualStarts, ...this.#leftOver, ...this.#authSteps, ...replaceNotes];
     return { outcome, before, after, notes, undoId: this.#log.id, given: this.#given };
   }
 
-  async #gather(isChanged = false): Promise<GatheredEndpoints> {
+  async #gather(haveStepsRun = false): Promise<GatheredEndpoints> {
     const gathered = await this.#hosts.gather(this.#given);
-    const evidence = addFailingClient(gathered.evidence, await this.#hosts.client?.test(isChanged));
+    const evidence = addFailingClient(gathered.evidence, await this.#hosts.client?.test(haveStepsRun));
     return { ...gathered, evidence };
   }
 
@@ -191,6 +189,7 @@ class RepairSession {
     for (;;) {
       const result = await this.#withKeys(gathered, (inspection, transports) => this.#apply(inspection, transports));
       if (result === 'asked') continue;
+      // Any other string is the round's outcome.
       if (typeof result === 'string') return result;
       // A key or files are missing. The folder is asked for first, because files that turn up need no CA key.
       const completed = await this.#askForFolder(gathered);
@@ -242,10 +241,11 @@ class RepairSession {
     transports: ReadonlyMap<string, Transport>,
   ): Promise<RoundOutcome | Repair | MissingFilesError | 'asked'> {
     const { diagnosis } = inspection;
-    const work = chooseWork(inspection, this.#given);
-    if (work === undefined) return 'nothing';
-    const evidence = this.#log.withNewStamp(work, this.#job.plannedAt);
+    const evidenceToRepair = chooseWork(inspection, this.#given);
+    if (evidenceToRepair === undefined) return 'nothing';
+    const evidence = this.#log.withNewStamp(evidenceToRepair, this.#job.plannedAt);
     const faults = listFaults(inspection);
+    // The repair has stalled if all the faults that an earlier round set out to repair are still there.
     const isStalled = this.#faultsByRound.some((earlier) => earlier.every((fault) => faults.includes(fault)));
     if (!isStalled && (await this.#askForConsents(listOpenConsents(evidence, diagnosis.findings)))) return 'asked';
     try {
@@ -309,9 +309,7 @@ class RepairSession {
     return 'nothing';
   }
 
-  /**
-   * Keeps the manual steps for the notes. The final inspection sees their start commands instead of the pasted text.
-   */
+  /** Keeps the manual steps for the notes. Corrected start commands replace the user's paste in later inspections. */
   #leaveToUser(repair: Repair): void {
     const login = describeLeftLogin(repair);
     if (login.length > 0) this.#authSteps = login;

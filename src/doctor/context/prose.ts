@@ -1,19 +1,21 @@
 /** Separates the user's prose from logs, commands and settings in a pasted text. */
 
 import { anyOf } from '../any-of.ts';
-import { isStart } from '../log/rejoin.ts';
+import { isStart as startsLikeOutput } from '../log/rejoin.ts';
 import { findSettings } from '../log/settings-block.ts';
 
 /** The "expected behavior" section of an issue template describes what did not happen. */
 const EXPECTED =
   /^\W*(?:(?:what|which)\b.{0,30}\bexpect\w*|expected?\b(?: \w+){0,2}|what should (?:have )?happen\w*|(?:erwartetes|gewünschtes) (?:Verhalten|Ergebnis)|comportement attendu|ожидаем\S+ (?:поведение|результат)|期望(?:结果|行为)|预期(?:结果|行为)?)\b.{0,40}$/iu;
 const MARKDOWN_HEADING = /^\s*(?:#{1,6}\s|\*\*|__)/;
+/** "## Steps", "**Steps**", or a short capitalized row such as "What happened?". */
 const TEMPLATE_HEADING = /^\s*(?:#{1,6}\s+\S|\*\*[^*]+\*\*:?\s*$|[A-Z][\w ]{2,40}(?:\?|:)?\s*$)/;
 const MAX_HEADING_LENGTH = 80;
 
 /** @returns for each row, whether it is in an "expected behavior" section */
 export function findExpected(rows: readonly string[]): boolean[] {
   let isExpected = false;
+  // After an "expected" heading in Markdown, short plain rows no longer count as headings.
   let usesMarkdownHeadings = false;
   return rows.map((row) => {
     const isHeading =
@@ -86,6 +88,7 @@ const listWords = (text: string): string[] => text.trim().split(/\s+/);
 
 /**
  * Whether the row is clearly the user's: it has a personal word or is a question, and is long enough for a sentence.
+ * That takes three words, or two before a colon ("My config:").
  */
 const hasOwnVoice = ({ text, isOther }: Row): boolean =>
   !isOther &&
@@ -115,14 +118,18 @@ function readRows(rows: readonly string[]): Row[] {
   return rows.map((given, index) => {
     const isFence = FENCE.test(given);
     if (isFence) isFenced = !isFenced;
-    const isLog = isFence || given.trim() === '' || given.length > MAX_LENGTH || isSetting[index] === true;
-    const text = isLog ? given : given.replace(MARKS, '').replace(QUOTATION, 'it');
+    const isNeverProse = isFence || given.trim() === '' || given.length > MAX_LENGTH || isSetting[index] === true;
+    // The word "it" stands in for a quotation, so that the row still reads as a sentence.
+    const text = isNeverProse ? given : given.replace(MARKS, '').replace(QUOTATION, 'it');
     return {
       text,
       isFence,
       isFenced: isFenced || isFence,
       isOther:
-        isLog || isStart(text) || TECHNICAL_ROW.test(text) || (HAS_FLAG.test(text) && !FIRST_PERSON_SUBJECT.test(text)),
+        isNeverProse ||
+        startsLikeOutput(text) ||
+        TECHNICAL_ROW.test(text) ||
+        (HAS_FLAG.test(text) && !FIRST_PERSON_SUBJECT.test(text)),
     };
   });
 }
@@ -137,7 +144,7 @@ export function findProse(rows: readonly string[]): boolean[] {
   const isPersonalRow = all.map(hasOwnVoice);
   if (
     !isPersonalRow.includes(true) &&
-    !all.some(({ text, isFence, isOther }) => isFence || isStart(text) || (isOther && text.trim() !== ''))
+    !all.some(({ text, isFence, isOther }) => isFence || startsLikeOutput(text) || (isOther && text.trim() !== ''))
   )
     return isPersonalRow;
   const found: boolean[] = [];
@@ -145,7 +152,8 @@ export function findProse(rows: readonly string[]): boolean[] {
     // What stands directly below a log or a command may belong to it.
     const before = all[index - 1];
     const followsOutput = before?.isOther === true && !before.isFence && before.text.trim() !== '';
-    found.push(isPersonalRow[index] === true || readsAsSentence(row, followsOutput, index === 0 && all.length > 1));
+    const isTitle = index === 0 && all.length > 1;
+    found.push(isPersonalRow[index] === true || readsAsSentence(row, followsOutput, isTitle));
   }
   return found;
 }

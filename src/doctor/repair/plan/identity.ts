@@ -69,6 +69,7 @@ export function describeCertificate(subject: Subject, requirements: Requirements
     const before = previous?.info.extendedKeyUsage;
     return before ? before.includes(usage) || before.includes('anyExtendedKeyUsage') : defaultUsages.includes(usage);
   };
+  // A repair creates only RSA keys.
   const isRsa = isNewKey || key.key?.algorithm?.startsWith('rsa') === true;
   return {
     name,
@@ -129,7 +130,7 @@ function listNames(
 
 /** Prefers a CA whose key was found, then the one that signs the members' certificates now. */
 export function chooseSigner(
-  old: StoredCertificate | undefined,
+  previous: StoredCertificate | undefined,
   requirements: Requirements,
   context: Context,
 ): Pick<Issuance, 'signer' | 'chain' | 'anchor'> {
@@ -137,9 +138,14 @@ export function chooseSigner(
   // `verifiers` are the CA files that have to accept the certificate, and `authority` is the cluster's CA for its purpose.
   const { authority, verifiers } = requirements;
   const cas = listCas(evidence).filter((each) => isValid(each, now));
-  // Clients may rely on a public CA, which a private one cannot replace.
+  // If neither the previous certificate's CA nor any verifier's CA file is known, clients may rely on a public CA,
+  // which a private one cannot replace.
   const isOfUnknownCa =
-    old !== undefined && !old.info.selfSigned && verifiers.length === 0 && !findChain(old, listCas(evidence), []);
+    previous !== undefined &&
+    !previous.info.selfSigned &&
+    verifiers.length === 0 &&
+    !findChain(previous, listCas(evidence), []);
+  // A move replaces CAs whose keys are lost with a successor, which then signs directly.
   if (move !== undefined && !isOfUnknownCa && isMoving(context, authority))
     return { signer: move.successor, chain: [], anchor: move.successor };
   const leaves = evidence.members.flatMap(({ name, files }) =>
@@ -152,6 +158,7 @@ export function chooseSigner(
     signers.flatMap((signer) => {
       const intermediates = completeChain(signer, { ...requirements, verifiers: roots }, cas);
       if (intermediates === undefined) return [];
+      // An anchor is a trusted CA at which the signer's chain ends.
       const anchors = roots.flat().filter((root) => findChain(signer, [root], intermediates));
       const anchor = anchors.find((each) => isValid(each, now)) ?? anchors[0] ?? signer;
       return { signer, chain: signer.info.selfSigned ? [] : [signer, ...intermediates], anchor };

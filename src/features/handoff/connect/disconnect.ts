@@ -77,6 +77,7 @@ export async function disconnect(
   // A copy is a client's files on one host. A host without a record gets one too, because another computer may have installed it.
   const copies = hosts.flatMap((host): Copy[] => {
     const hostRecords = records.filter((record) => record.host === host.name);
+    // The disconnector skips copies that are not connected, so all of these are marked as connected.
     const copy = { kind, host, isConnected: true, isHostsOwn: false, isRevoked: false };
     const usedClient = needsCertificate(profile, kind, host) ? client : undefined;
     return (hostRecords.length > 0 ? hostRecords : [undefined]).map((record) => ({
@@ -86,7 +87,8 @@ export async function disconnect(
     }));
   });
   const connect = buildConnectOptions(io, run.interaction, run.signal, options);
-  // The last argument is empty because no member is connected yet: the disconnector opens all connections itself.
+  // No member is connected yet, so the disconnector opens all connections itself. That is why the last arguments here
+  // and of `extendPlan` are empty.
   const disconnector = new Disconnector(
     { io: { ...io, signal: run.signal }, profile, profileName: name, state, connect },
     copies,
@@ -99,9 +101,12 @@ export async function disconnect(
     run.emit({ type: 'plan', plan });
     if (plan.actions.length === 0)
       return { outcome: 'nothing-to-do', summary: [t`Nothing was changed.`, ...(await disconnector.conclude())] };
-    if (!(await run.interaction.acceptPlan(plan, false))) return DECLINED;
+    const isShownAgain = false;
+    if (!(await run.interaction.acceptPlan(plan, isShownAgain))) return DECLINED;
+    // The set receives the hosts that were changed, which this command does not need.
     await disconnector.apply(run, plan, formatStamp(Date.now()), new Set());
-    // The record of a revoked copy stays, in case the host returns to the profile.
+    // `isGone` takes a record out of the cluster's copies. The record of a revoked copy stays as it is, in case the
+    // host returns to the profile.
     await state.installedClients.save(
       records.filter(({ isRevoked }) => !isRevoked).map((each) => ({ ...each, isGone: true })),
     );
@@ -122,6 +127,7 @@ export async function disconnect(
       ? t`${title} is disconnected, but some of its files remain.`
       : t`${title} is disconnected on ${formatList(hosts)}.`;
     const summary = [headline, ...(await disconnector.conclude())];
+    // `bootstrappedAt` is set once the cluster has been set up and verified.
     const leavesValidCertificate =
       copies.some((copy) => copy.client !== undefined) && (await state.read()).bootstrappedAt !== undefined;
     if (leavesValidCertificate && profile.certificates.clients.some(({ commonName }) => commonName === client))

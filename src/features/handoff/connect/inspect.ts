@@ -69,12 +69,15 @@ export async function inspectCopy(
   { isReissued = false, replacesLeftovers = false, needsHelpers = false, revoked = [] }: InspectOptions = {},
 ): Promise<Inspection> {
   const { profile, state } = run;
+  // A connected copy's host is in the profile, and gets all of its files. Any other copy is from `--install`, and only
+  // its existing files are updated.
   const { kind, host, isConnected } = copy;
   const user = kind === 'etcdctl' ? (copy.record?.user ?? getLoginUser(transport)) : undefined;
   const paths = getPaths(profile, copy, user);
   const input = await buildInput(run, copy, paths);
   const credentials = await readCredentials(state, copy, isReissued);
   const settings = PROGRAMS[kind].listSettings(input);
+  // etcdctl lists no settings file: its settings are in the script that login shells read.
   const settingsPath = settings[0]?.path ?? PROFILE_SCRIPT;
   // Becomes true if the host's files turn out to be from an earlier cluster at the same addresses.
   let isLeftover = false;
@@ -83,7 +86,7 @@ export async function inspectCopy(
       replacesLeftovers && (await namesMember(run, transport, PROGRAMS[kind].settingsPattern ?? settingsPath));
     return isLeftover;
   };
-  const [planned, found] = await Promise.all([
+  const [planned, scriptOutput] = await Promise.all([
     compareFiles(run, copy, transport, { user, client: input.client, credentials, settings, mayReplace }),
     runScript(run, copy, transport),
   ]);
@@ -123,7 +126,7 @@ export async function inspectCopy(
     host,
     transport,
     facts,
-    found,
+    found: scriptOutput,
     input,
     user,
     install: isConnected ? { files, folders } : { files: existingFiles },
@@ -201,6 +204,7 @@ function findOwnCertificate(
   caPem: string | undefined,
 ): CertificateInfo | undefined {
   const [leaf, ...chain] = tryInspect(pem);
+  // An anonymous client's certificate has the client's name as its organization.
   if (leaf === undefined || (leaf.commonName ?? leaf.organization) !== client || leaf.notAfter < Date.now())
     return undefined;
   // During a rotation, the first CA is the one that signs.
@@ -242,6 +246,7 @@ async function readCredentials(
   { client, isHostsOwn }: Copy,
   isReissued: boolean,
 ): Promise<Required<TlsCredentials> | undefined> {
+  // `isHostsOwn`: etcdctl uses the member's own client certificate, so none is sent from this computer.
   if (client === undefined || (isHostsOwn && !isReissued)) return undefined;
   const credentials = isReissued ? undefined : await state.clients.read(client);
   // Empty text stands for a certificate that is not known yet. It differs from any installed file.

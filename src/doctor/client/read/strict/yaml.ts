@@ -1,6 +1,7 @@
 /**
  * Checks that a YAML file parses as a whole, and that its keys are ones that Prometheus, kubeadm or Patroni accept. The
- * results are notes (see ../notes.ts).
+ * results are notes (see ../notes.ts): `refused` if the program rejects something, `lost` if a setting does not reach
+ * it, and `unseen` if the doctor cannot check it.
  */
 
 import { t } from '../../../../base/language.ts';
@@ -28,6 +29,7 @@ export const describeInvalidYaml = (): string => t`This is not valid YAML. Check
 function checkListIndents(source: Source): Note[] {
   const items = readYaml(source).nodes.flatMap(({ values }) => values);
   return items.flatMap((item) => {
+    // Matches an item of one word, such as "pi1:2379", that goes on with an indented "- " on the next line.
     const [, first, indent] = /^([\w/-]\S*\n)( +)- /.exec(slice(source, item)) ?? [];
     if (first === undefined || indent === undefined) return [];
     const start = item.start + first.length;
@@ -42,6 +44,7 @@ const isBalanced = (text: string): boolean =>
 
 export const checkYaml = parseOnce((source): Note[] => {
   const [text, { start }] = [getOwnText(source), source.part];
+  // `lead` is the start of a line up to its value: the indentation, any list dash, the key and the spaces after it.
   const noBreakSpaces = [...text.matchAll(/^[ \u00a0-]{0,99}[\w.-]{1,99}:[ \u00a0]*/gm)].filter(([lead]) =>
     lead.includes('\u00a0'),
   );
@@ -72,12 +75,14 @@ function checkKeys(source: Source, map: YamlNode, path: string, schema: Schema):
   const known = schema[path] ?? [];
   const repeated = map.repeated ? [refused(map.repeated.start, t`${map.repeated.name} is set twice.`)] : [];
   const notes = map.children.slice(0, 100).flatMap((child): Note | Note[] => {
+    // The schema covers neither YAML's merge key nor Prometheus's many kinds of service discovery.
     if (child.key === '<<' || child.key.endsWith('_sd_configs')) return [];
     if (!known.includes(child.key)) {
       const isMisplaced = Object.values(schema).some((keys) => keys.includes(child.key));
       return checkSpelling(source, child, known) ?? (isMisplaced ? notAllowed(child) : notKnown(child));
     }
     const inner = `${path}/${child.key}`;
+    // A key without a value is accepted in place of a map or a list.
     if (child.kind === 'scalar' && child.values[0]?.text === '') return [];
     if (inner in schema) return child.kind === 'map' ? checkKeys(source, child, inner, schema) : invalid(child);
     if (!(`${inner}[]` in schema)) return [];
@@ -110,6 +115,7 @@ export const checkPrometheus = parseOnce((source): Note[] => {
   if (root?.kind === 'list')
     return root.children.flatMap((job) => checkKeys(source, job, '/scrape_configs[]', PROMETHEUS));
   // Only Prometheus's own file is checked. Jobs also occur in ConfigMaps, Helm values and the files of other agents.
+  // The file is also its own if scrape_configs is misspelled, or indented below `global` by mistake.
   const isOwn =
     getChild(root, 'global.scrape_configs') ||
     root?.children.some(({ key }) => key === 'scrape_configs' || findMeant(key, ['scrape_configs']));
@@ -132,6 +138,7 @@ export function checkPatroni(source: Source, section: Section): Note[] {
     roots: [root],
     nodes,
   } = readYaml(source);
+  // The style `key` means that the settings are YAML keys, not flags or variables.
   if (root === undefined || section.style !== 'key') return [];
   const notes: Note[] = [];
   const has = (key: string) => section.fields.some((field) => field.key === key) || getChild(root, key) !== undefined;
@@ -152,7 +159,7 @@ export function checkPatroni(source: Source, section: Section): Note[] {
   );
   notes.push(...addresses.flatMap((field) => checkLiteral(field, field.values[0])));
   // Missing sections are reported only for a file that looks complete. Otherwise other files or variables may supply
-  // them.
+  // them. `source.launch` is set if the program's start, with its variables, was read too.
   const isComplete = /^ +data_dir:/m.test(source.text) && /^ +connect_address:/m.test(source.text) && !source.launch;
   for (const name of isComplete ? ['restapi', 'postgresql'] : [])
     if (has(name) && !has(`${name}.listen`)) notes.push({ ...missing(root.start, `${name}.listen`), kind: 'unseen' });
