@@ -54,13 +54,13 @@ interface History {
 }
 
 export function runClientTest(test: ClientTest, { pending, before }: History = {}): GuideStep {
-  const { profile, pasted, checked } = test.context;
+  const { profile, pasted, checked: clusterCheck } = test.context;
   const request = {
     ...test.source,
     profile,
     // Only the first test is compared with the pasted error. After a change, it is meant to end differently.
     pasted: before === undefined ? pasted?.text : undefined,
-    members: checked?.report.inspection?.evidence.members,
+    members: clusterCheck?.report.inspection?.evidence.members,
   };
   // Asks how the client runs, if the test failed differently from the pasted error (a mismatch).
   const ask = (mismatch: Mismatch | undefined) => {
@@ -86,6 +86,7 @@ export function runClientTest(test: ClientTest, { pending, before }: History = {
     const report = { ...pending.report, summary, details: summary };
     return showPending(test, { pending, before: keepUnchecked(before, tested.report) }, report);
   };
+  // The app calls `run`. The command line carries out `task` instead, which describes the same work as data.
   return { kind: 'work', title: t`Testing the client`, task: { test: request, ask }, run };
 }
 
@@ -113,6 +114,7 @@ function followSettings(test: ClientTest, { settings, result }: MemberSettings):
     if (step.kind === 'stay') return askHost;
     return checkMembers(test, step, explain, settings);
   };
+  // 'absent': the check found no etcd on that host.
   const explain = (checked: Checked): GuideStep =>
     checked.report.members === 'absent' ? askHost : { ...checked, report: withNote(checked.report, note) };
   const askHost: GuideStep = {
@@ -142,6 +144,7 @@ function offerMembers(test: ClientTest, tested: TestedClient, before: DoctorRepo
   // The tested command runs in a container and shows no fault of its own, so the container's host is checked next.
   const checksContainerHost = result.isHiddenInContainer && !result.isHostChecked;
   const afterCheck = (checked: Checked): GuideStep => {
+    // `members` is set only if the check found nothing to repair.
     const membersNeedAttention = checked.report.members === undefined;
     if (membersNeedAttention) {
       memory.handedOver = { title: report.title, source: test.source };
@@ -162,12 +165,13 @@ function offerMembers(test: ClientTest, tested: TestedClient, before: DoctorRepo
 
 function showResult(test: ClientTest, tested: TestedClient, before: DoctorReport | undefined): GuideStep {
   const { report, profile } = tested;
-  const latest = keepUnchecked(before, report);
+  // The next test is compared with the present findings, and with earlier ones that this test could not check.
+  const nextBaseline = keepUnchecked(before, report);
   const fault = report.findings[0]?.title;
   const checkMembersAction = offerMembers(test, tested, before);
   const actions: (GuideAction | false)[] = [
     checkMembersAction,
-    ...offerRepairs(test, { report, profile }, latest, () => result),
+    ...offerRepairs(test, { report, profile }, nextBaseline, () => result),
     fault === undefined &&
       !checkMembersAction && {
         key: 'enter',
@@ -175,7 +179,7 @@ function showResult(test: ClientTest, tested: TestedClient, before: DoctorReport
         detail: t`run it now while etcd’s logs are watched`,
         next: () => ({ kind: 'work', title: t`Watching etcd’s logs`, run: () => test.watch(profile, test.source) }),
       },
-    offerCheck(test, { before: latest }),
+    offerCheck(test, { before: nextBaseline }),
   ];
   // A report without an inspection does not list its checks, so it shows that a fault is gone only if the client works.
   const canCompare = report.inspection || report.verdict?.result === 'works';
@@ -236,6 +240,7 @@ const offerCheck = (test: ClientTest, history: History): GuideAction => ({
   next() {
     const sameTest = runClientTest(test, history);
     const { text: pastedSettings } = test.source;
+    // A line such as `python app.py` only names a script, so it still applies after the change.
     if (pastedSettings === undefined || findScript(pastedSettings) !== undefined) return sameTest;
     // Pasted settings are a copy that misses the user's change, so they are asked for again.
     return {

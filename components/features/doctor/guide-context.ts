@@ -17,16 +17,21 @@ interface NextSteps {
 }
 
 export function askContext(mismatch: Mismatch, { retest, askHost }: NextSteps): GuideStep {
-  const { program, context, shell, tested, assumed } = mismatch;
+  // Each shell is an account and a folder.
+  const { program, context: howTestRan, shell: pastedShell, tested: testedShell, assumed: guessedParts } = mismatch;
   // The test had to guess the account or the folder, which may explain the difference, so those are asked for first.
-  if (assumed !== undefined) return askShell(mismatch, assumed, retest);
+  if (guessedParts !== undefined) return askShell(mismatch, guessedParts, retest);
   return {
     kind: 'choice',
-    intro: [t`This test fails differently from the pasted error.`, context],
+    intro: [t`This test fails differently from the pasted error.`, howTestRan],
     question: t`Is that how ${program} runs?`,
     choices: [
-      { label: t`Yes`, detail: t`show this test’s result; the error may be old`, next: () => retest(shell) },
-      { label: t`Another account or folder`, detail: t`test it again`, next: () => askShell(mismatch, tested, retest) },
+      { label: t`Yes`, detail: t`show this test’s result; the error may be old`, next: () => retest(pastedShell) },
+      {
+        label: t`Another account or folder`,
+        detail: t`test it again`,
+        next: () => askShell(mismatch, testedShell, retest),
+      },
       { label: t`On another host`, detail: t`search it for clients over SSH`, next: askHost },
     ],
   };
@@ -36,7 +41,11 @@ export function askContext(mismatch: Mismatch, { retest, askHost }: NextSteps): 
  * Asks for the account, then for the folder.
  * @param suggested the default answers; a part that is absent here is not asked for
  */
-function askShell({ program, shell }: Mismatch, suggested: ClientShell, retest: NextSteps['retest']): GuideStep {
+function askShell(
+  { program, shell: pastedShell }: Mismatch,
+  suggested: ClientShell,
+  retest: NextSteps['retest'],
+): GuideStep {
   const reason = t`This test fails differently from the pasted error.`;
   const askFolder = (answeredShell: ClientShell): GuideStep => {
     if (suggested.folder === undefined) return retest(answeredShell);
@@ -52,7 +61,7 @@ function askShell({ program, shell }: Mismatch, suggested: ClientShell, retest: 
     };
     return step;
   };
-  if (suggested.user === undefined) return askFolder({ ...shell });
+  if (suggested.user === undefined) return askFolder({ ...pastedShell });
   const step: GuideStep = {
     kind: 'text',
     question: t`Which account runs ${program}?`,
@@ -60,7 +69,7 @@ function askShell({ program, shell }: Mismatch, suggested: ClientShell, retest: 
     initial: suggested.user,
     next: (user) =>
       ACCOUNT.test(user)
-        ? askFolder({ folder: shell?.folder, user })
+        ? askFolder({ folder: pastedShell?.folder, user })
         : { ...step, problem: t`Type the account’s name.` },
   };
   return step;

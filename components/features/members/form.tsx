@@ -54,6 +54,7 @@ export function MemberForm({ profile, member, services, prompts, onDone, onCance
   const others = profile.hosts.filter((host) => host !== replacedHost);
   const [text, setText] = useState(() => {
     if (replacedHost === undefined) return '';
+    // The zone is not shown: the replacement inherits it from the profile.
     return formatHost({ ...replacedHost, zone: undefined });
   });
   const [problem, setProblem] = useState<string>();
@@ -115,11 +116,12 @@ export function MemberForm({ profile, member, services, prompts, onDone, onCance
     { level: LEVEL.widget, active: !unnamedHost },
   );
   if (unnamedHost !== undefined) {
+    const inheritsLoginFrom = replacedHost ?? others.at(-1);
     return (
       <HostnameLookup
         {...{ services, prompts }}
         key={unnamedHost.address}
-        host={toProbedHost(unnamedHost, replacedHost ?? others.at(-1))}
+        host={toProbedHost(unnamedHost, inheritsLoginFrom)}
         onFound={applyName}
         onBack={(reason) => {
           setPendingHosts([]);
@@ -151,15 +153,15 @@ export function MemberForm({ profile, member, services, prompts, onDone, onCance
 
 function toEdit(
   host: HostAnswer,
-  others: readonly HostAnswer[],
+  furtherHosts: readonly HostAnswer[],
   replacedHost: Profile['hosts'][number] | undefined,
 ): MemberEdit {
-  const { member: _, ...given } = toJoiningHost(host);
+  const { member: _name, ...given } = toJoiningHost(host);
   // Unchanged DNS names are left out, because the command that resumes the change could list only one.
   const keepsNames = host.name === replacedHost?.name && host.dnsNames.join() === replacedHost.dnsNames.join();
   const hostFields = keepsNames ? { address: given.address } : given;
   if (replacedHost !== undefined)
     return { verb: 'replace', name: replacedHost.name, newName: host.name, ...hostFields };
-  const more = others.map(toJoiningHost);
+  const more = furtherHosts.map(toJoiningHost);
   return { verb: 'add', name: host.name, ...hostFields, ...(more.length > 0 && { more }) };
 }

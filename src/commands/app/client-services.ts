@@ -82,6 +82,7 @@ export async function watch(
     onReady: (members) => job.say(t`Run your client now. Watching ${formatList(members)} for ${options.timeout} s.`),
     onNote: job.say,
   });
+  // The second argument asks for all findings instead of only the first few.
   const [summary, details] = [describeWatch(result, false), describeWatch(result, true)];
   const report = toReport(t`etcd’s logs`, summary, details.length > summary.length ? details : summary);
   return { report, login: result.login };

@@ -14,6 +14,7 @@ export const findRefusedDials = memoize((evidence: Evidence): DialEvidence[] =>
     (dial) =>
       isFromController(dial) &&
       dial.port === 'client' &&
+      // The dial offered a client certificate; the other value is 'none'.
       dial.certificate === 'client' &&
       dial.answered !== true &&
       (dial.stage === 'after-handshake' || dial.alert !== undefined),
@@ -31,15 +32,17 @@ export const detectOutdatedCa = forEachMember(({ name, files, process }, evidenc
   (['client', 'peer'] as const).flatMap((port) => {
     const file = files[`${port}-ca`];
     const { startedAt = Number.POSITIVE_INFINITY } = process ?? {};
-    const accepted = evidence.dials.find((dial) => dial.to === name && dial.port === port && dial.acceptableCas);
-    if (file?.modifiedAt === undefined || file.modifiedAt <= startedAt || accepted?.acceptableCas === undefined)
+    // In the handshake, the running process names the CAs that it accepts.
+    const dialWithCas = evidence.dials.find((dial) => dial.to === name && dial.port === port && dial.acceptableCas);
+    if (file?.modifiedAt === undefined || file.modifiedAt <= startedAt || dialWithCas?.acceptableCas === undefined)
       return [];
     const inFile = new Set(file.certificates.map(({ subject }) => subject));
-    const inUse = new Set(accepted.acceptableCas);
-    const isSame = [...inFile].every((each) => inUse.has(each)) && [...inUse].every((each) => inFile.has(each));
+    const inUse = new Set(dialWithCas.acceptableCas);
+    const haveSameNames = [...inFile].every((each) => inUse.has(each)) && [...inUse].every((each) => inFile.has(each));
     // If the names match and the process still refuses a certificate that the file accepts, the keys differ.
+    // Refusals are collected only for the client port, so on the peer port the names alone decide.
     const isRefused = findRefusedDials(evidence).some((dial) => dial.to === name && isRefusedByCa(dial));
-    if (isSame && (port === 'peer' || !isRefused || isShownByHandshakes(evidence, CLIENT_FAULTS))) return [];
+    if (haveSameNames && (port === 'peer' || !isRefused || isShownByHandshakes(evidence, CLIENT_FAULTS))) return [];
     return {
       text: t`${formatFile(file, name)} was modified at ${formatTime(file.modifiedAt)}, but etcd has been running since ${formatTime(startedAt)} and still uses the old contents.`,
       values: { file: file.path },

@@ -21,10 +21,11 @@ interface PrefixFormat {
 
 const readNoFields = () => ({});
 const PREFIX_FORMATS: readonly PrefixFormat[] = [
-  // Quote marks of an issue or mail, line numbers of grep or less.
+  // Quote marks of an issue or mail, and Markdown's marks for code, tables and emphasis.
   { match: /^(?:>|`+|\||\*\*|[_*]+(?=\{"))\s?/, read: readNoFields },
   // journalctl -o export or verbose, grep's names of files
   { match: /^(?:MESSAGE=|\/var\/log\/[\w./-]+:(?:\d+:)?(?=\S))/, read: readNoFields },
+  // Line numbers before JSON or a date: 12: {…, or 12) Aug 08 …
   { match: /^\s*\d{1,6}[:)]\s+(?=\{|\d{4}-|[A-Z][a-z]{2} +\d)/, read: readNoFields },
   // kubectl logs --prefix: [pod/etcd-pi1/etcd]. A static pod is named after its node, but etcd-0 is a StatefulSet's
   // pod.
@@ -34,7 +35,8 @@ const PREFIX_FORMATS: readonly PrefixFormat[] = [
   },
   // docker compose, goreman: etcd-1  | …; goreman adds a time before it
   {
-    // The lookaheads exclude the level in `W | rafthttp: …` and an ID in the table of members.
+    // The lookaheads exclude the level in `W | rafthttp: …`, an ID in the table of members, and any word that is
+    // followed by a package's name, as in `… | rafthttp: …`.
     match:
       /^(?:\d\d:\d\d:\d\d )?(?![DINWEC] \|)(?![\da-f]{8,16} \| (?:un)?started )(?<host>[A-Za-z][\w.-]{0,62})\s+\|\s(?!\s*\w+: )/,
     read: ({ host }) => ({ host }),
@@ -70,6 +72,7 @@ const PREFIX_FORMATS: readonly PrefixFormat[] = [
   },
   // talosctl, ansible, pssh: 172.16.0.11: {…
   {
+    // Log levels and the labels that stat prints, such as `Modify: 2024-…`, are not hosts.
     match:
       /^(?!WARNING|ERROR|INFO|FATAL|panic|Access|Modify|Change|Birth)(?<host>[\w.-]{1,64}|\[?[0-9a-fA-F:]{3,45}\]?): (?=\{"|[DINWEC] \| |\d{4}[-/]\d\d[-/]\d\d[T ]|(?:WARNING|ERROR): (?:\[|\d{4}\/))/,
     read: ({ host }) => ({ host: host?.replace(/^\[|\]$/g, '') }),
@@ -133,6 +136,7 @@ function detectProgram(tag: string | undefined): { program?: Program } {
   if (/(?:^|[.-])etcd(?:main|\d|-member|-wrapper)?$/.test(tag)) return { program: 'etcd' };
   if (tag === 'systemd') return { program: 'systemd' };
   if (tag === 'kernel' || tag === 'audit') return { program: 'kernel' };
+  // 'go' is the evidence's common name for these clients of etcd.
   return /^(?:k3s|kube|calico|cilium|patroni|prometheus)/.test(tag) ? { program: 'go' } : {};
 }
 

@@ -79,11 +79,12 @@ export async function runHandoff(
     return (await import('./etcdctl.ts')).installEtcdctl(io, profile, profileArg, bundle, options);
   }
   const handoff = await renderHandoff(io, profile, kind, profileArg, options);
+  // etcdctl's installation was handled above, and dns has no files to install. Naming both narrows the type of `kind`.
   if (!install || kind === 'etcdctl' || kind === 'dns') return printHandoff(io, kind, options, handoff);
   const { installFiles, locateConsumer } = await import('./consumers.ts');
   const { bundle, file: settingsFile } = handoff;
   const consumer = locateConsumer(profile, profileArg, kind);
-  const { failed: _, ...installed } = await installFiles(
+  const { failed: _silentMembers, ...installed } = await installFiles(
     io,
     { profile, kind, bundle, settings: settingsFile, ...consumer },
     options,
@@ -186,11 +187,11 @@ async function renderHandoff(
     needsNoCertificate ? checkMetrics(profile) : credentials && checkFromController(io, profile, credentials);
   const checked = check ? await runCheck() : undefined;
   const state = new ClusterState(io.paths.state, profile.name);
-  const { resolved } = await state.read();
+  const { resolved: fromEarlierRuns } = await state.read();
   // An `anonymous` client's certificate has no common name, so it logs in with a password.
   const hasLogin =
     kind === 'patroni' && profile.certificates.clients.some((each) => each.commonName === client && each.anonymous);
-  const oldestRecordedVersion = Object.values(resolved?.versions ?? {}).sort(compareVersions)[0];
+  const oldestRecordedVersion = Object.values(fromEarlierRuns?.versions ?? {}).sort(compareVersions)[0];
   const listKeys = async (prefix: string) => credentials && listKeysAsClient(io, profile, credentials, prefix);
   const rendered = (RENDER[kind] as (input: HandoffInput) => Rendered)({
     profile,
@@ -200,7 +201,7 @@ async function renderHandoff(
     client,
     files,
     version: checked?.version ?? oldestRecordedVersion,
-    packageOnlyHosts: resolved?.packageOnlyHosts,
+    packageOnlyHosts: fromEarlierRuns?.packageOnlyHosts,
     ...(hasLogin && {
       password: { text: await state.clients.readPassword(client), path: state.clients.getPasswordPath(client) },
     }),

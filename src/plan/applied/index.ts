@@ -173,6 +173,7 @@ function isPausedLimit(
   if (hasAuthentication || !isClientLimit(difference)) return false;
   if (recordedSettings === undefined) {
     // Without a record, only an upgrade or its rollback can assume that the limits were on before.
+    // Outside an upgrade, `packages` is set only when the hosts go back to their earlier etcd.
     const isRollback = allowed.undoesUpgrade === true || allowed.packages !== undefined;
     return isUpgrade(input) || isRollback;
   }

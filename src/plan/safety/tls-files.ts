@@ -50,10 +50,12 @@ export function checkTlsFiles(
   }
   for (const anchor of cluster.anchors.filter((each) => isUsedUnchanged(layout.trust[each]))) {
     const path = layout.trust[anchor];
+    // `hasTrustedCa` is undefined while the cluster has no CA to compare with, which is no fault of the file.
     const trustsClusterCa = hasTrustedCa(cluster, view, anchor) !== false || hasFormerCa(cluster, view, anchor);
     // During a rotation, members have the trust files of different phases.
     if (trustsClusterCa || cluster.input.state.rotation) continue;
     // A file that the running process has already read changes nothing at the next start.
+    // The facts have the file's ctime (`changedAt`), which stands in for the time of its last modification.
     if (isChangedSince({ modifiedAt: facts.files[path]?.changedAt }, process))
       problems.push({
         kind: 'access',

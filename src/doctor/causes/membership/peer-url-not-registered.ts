@@ -19,9 +19,11 @@ const isLocal = (url = ''): boolean => isLoopback(parseUrl(url)?.host ?? 'localh
 
 /** A loopback peer URL works for a single member, until a second one joins. */
 const detectLoopbackPeer: Check = inPastedText(({ lines, printed = [], userContext = [] }) => {
+  // The last member list in the pasted output. A member in it has no name until its first start.
   const list = listFacts(printed, 'memberList').at(-1)?.fact ?? [];
   const loopbackMember = list.find(({ name, peerUrls }) => name !== '' && isLocal(peerUrls[0]));
   const others = list.filter((each) => each !== loopbackMember && !isLocal(each.peerUrls[0]));
+  // A join that names a loopback address does not show that another host is involved.
   const joinLines = lines.filter(({ raw }) => JOIN_ATTEMPT.test(raw) && !/localhost|127\.0\.0\.1/.test(raw));
   const hasSecondMember =
     others.length > 0 || joinLines.length > 0 || userContext.some(({ event }) => event === 'member-added');
@@ -30,7 +32,7 @@ const detectLoopbackPeer: Check = inPastedText(({ lines, printed = [], userConte
   // Suggests a peer URL on the host of the member's client URL. The fallback says HOST because the report would replace
   // the placeholder ADDRESS with the listed loopback address.
   const url = client === undefined ? 'https://HOST:2380' : `${client.scheme}://${formatUrlHost(client.host)}:2380`;
-  // Of two members, one has never started (it has no name yet).
+  // One of two members has never started.
   const lacksQuorum = others.some(({ name }) => name === '') && list.length === 2;
   return {
     title: t`${loopbackMember.name} is registered at ${loopbackMember.peerUrls[0] ?? ''}, which no other host can reach`,

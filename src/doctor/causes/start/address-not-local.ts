@@ -13,8 +13,8 @@ import { PORT_DENIED } from '../access/shared.ts';
 import { type Cause, type Check, DOWN } from '../types.ts';
 
 /**
- * Finds a stopped member that is set to listen on an IP address that its host lacks. Like the next check, it returns
- * the end of a sentence that `forEachUrl` begins with the URL.
+ * Finds a stopped member that is set to listen on an IP address that its host lacks. The callback returns the end of a
+ * sentence that `forEachUrl` begins with the URL.
  */
 const detectForeignListenAddress = forEachUrl(LISTEN_FLAGS, ({ parts, member }) => {
   const { addresses, process, container } = member;
@@ -26,6 +26,7 @@ const detectForeignListenAddress = forEachUrl(LISTEN_FLAGS, ({ parts, member }) 
 });
 
 const FIRST_UNPRIVILEGED_PORT = 1024;
+/** Finds a stopped member whose service runs without root, but is set to listen on a port that needs root. */
 const detectPrivilegedPort = forEachUrl(LISTEN_FLAGS, ({ parts, member: { notRunning, process } }) => {
   const port = Number(parts?.port);
   const { user = 'root' } = process ?? notRunning ?? {};
@@ -73,6 +74,7 @@ export const addressNotLocal: Cause = {
       match: /listen tcp[46]? (?<address>\S{1,100}?): bind: cannot assign requested address/,
       certainty: 'proved',
       title: t`etcd is set to listen on {address}, but its host does not have that address`,
+      // In a summary, HOST is the host that logged the line, and $1 the first group of `match`.
       summary: t`HOST does not have the address $1.`,
     },
     {
@@ -92,6 +94,7 @@ export const addressNotLocal: Cause = {
       ]),
       certainty: 'proved',
       summary: t`etcd on HOST is not allowed to listen on that port: use 2379 and 2380.`,
+      // `PORT_DENIED` matches a denial on a port above 1023, which comes from a security module instead.
       when: ({ raw }) => !PORT_DENIED.test(raw),
     },
   ],
@@ -105,6 +108,7 @@ export const addressNotLocal: Cause = {
   remedies: {
     profile: {
       instructions: [
+        // "…" stands for the general instructions above.
         '…',
         t`If the host’s address changed permanently, update the cluster (all data is kept); after replacing a router, pass an --address for each member.`,
       ],

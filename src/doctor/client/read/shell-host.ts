@@ -43,14 +43,23 @@ export function findCronUser({ part }: Source, line: string): string | undefined
   return line.split(/\s+/)[line.startsWith('@') ? 1 : 5];
 }
 
-/** Fills in `$(hostname)` and `~USER`. */
+/**
+ * Fills in `$(hostname)` and `~USER`. `findHostValue` asks the host for them.
+ * @param word as it is written, with its quotes
+ */
 export function fillHostValues({ findHostValue }: Source, word: string): string {
+  // The shell expands nothing within single quotes, so a word that has any is left alone.
   if (word.includes("'")) return word;
+  // `~USER/` counts at the start of the word, or after `NAME=`.
   return word
     .replace(HOST_NAME, (whole, flag) => findHostValue?.(flag ? `hostname -${flag}` : 'hostname') ?? whole)
     .replace(/(?<=^(?:\w{1,99}=)?)~\w[\w.-]*(?=\/)/, (whole) => findHostValue?.(whole) ?? whole);
 }
 
+/**
+ * The value of $HOME or $HOSTNAME.
+ * @param user USER or USER:GROUP; by default, the account that runs the script
+ */
 export function findHostVariable({ findHostValue }: Source, name: string, user = ''): string | undefined {
   if (name === 'HOME') return findHostValue?.(`~${user.split(':')[0]}`);
   return name === 'HOSTNAME' ? findHostValue?.('hostname') : undefined;

@@ -12,7 +12,11 @@ const DIRECTIVES = toWords('Environment EnvironmentFile ExecStart User WorkingDi
 
 type EnvironmentReader = 'systemd' | 'docker' | 'compose';
 
-/** One assignment. A value in double quotes may span lines. `rest` is the text after the closing quote. */
+/**
+ * One assignment, such as `export KEY = value`. A value in double quotes may span lines if it has no "=", or if it
+ * begins with a flag: `"--name=pi1 …"`. Any other value continues only after a backslash. `rest` is the text after the
+ * closing quote.
+ */
 const ENVIRONMENT_LINE =
   /^(?<indent>[ \t]*)(?<keyword>export +)?(?<key>[A-Za-z_]\w*)(?<equals>[ \t]*=[ \t]*)(?<value>"[^"=]*"|"\s*-[^"]*"|(?:\\\n|.)*)(?<rest>.*)/gm;
 
@@ -35,6 +39,7 @@ function readEnvironmentLine(source: Source, { groups, index }: RegExpExecArray,
   let note: Note | undefined;
   if (keyword !== '' && reader !== 'compose') {
     const splices = replace({ start: start - keyword.length, end: start + key.length }, key);
+    // A `lost` note reports a setting that does not reach the program as written. `splices` correct the text.
     note = { ...lost(start, t`${reader} does not accept "export" in an environment file.`, splices), name: key };
   } else if (withoutComment !== written && reader !== 'compose') {
     const splices = replace({ start: valueStart, end: valueStart + written.length }, withoutComment);
@@ -43,6 +48,7 @@ function readEnvironmentLine(source: Source, { groups, index }: RegExpExecArray,
   return { key, name: key, start, end, values: [value], note };
 }
 
+/** Each `Name=value` with the `[Section]` above it. Lines before the first header count as part of [Service]. */
 function listDirectives(source: Source) {
   let section = 'Service';
   return [...getOwnText(source).matchAll(/^[ \t]*(?:\[(\w+)\]|(\w+) *=((?:\\\n|.)*))/gm)].flatMap((match) => {
@@ -59,6 +65,7 @@ function openDropIns(source: Source, notes: Note[]): Source[] {
   if (!name.endsWith('.service')) return [];
   const own = getFolder(source);
   const folders = UNIT_FOLDERS.includes(own) ? [own, UNIT_FOLDERS[0]] : [own];
+  // The unit's text does not name its drop-ins, so a note about them has no offset (`at: -1`).
   const files = folders.flatMap((folder) => openFiles(source, `${folder}/${name}.d/*.conf`, { at: -1, notes }));
   const byName = new Map(files.map((file) => [posix.basename(file.part.path ?? ''), file]));
   return [...byName.keys()].sort().flatMap((key) => byName.get(key) ?? []);
@@ -99,11 +106,13 @@ export const readUnit = parseOnce((source) => {
   const [user, group] = [list('User').at(-1)?.value, list('Group').at(-1)?.value];
   return {
     files,
+    // The shell reader needs these to skip their lines.
     dropped: [...dropped].slice(0, 100),
     directives: all.filter((each) => !dropped.has(each)),
     variables,
     notes,
     user: user && group ? `${user}:${group}` : user,
+    // The folder is unknown unless it is an absolute path without a specifier such as %h.
     folder: /^\/[^%]*$/.test(folder) ? folder : undefined,
   };
 });

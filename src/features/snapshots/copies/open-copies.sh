@@ -3,6 +3,7 @@
 ## `copies SECONDS ARGUMENT…` runs restic with a time limit on the repository `$copy_repository`. It uses no cache, because a
 ## host's timer has no place for one. `$secrets` is a folder with the file `password`. For SSH it also has `ssh-key` and
 ## `known_hosts`, and for S3 the file `s3`, with the key's ID and its secret on a line each.
+## The including script sets these variables, and for SSH also `$copy_login` and `$copy_port`.
 ssh='ssh -F none -i ssh-key -o IdentitiesOnly=yes -o BatchMode=yes -o StrictHostKeyChecking=yes'
 ssh="$ssh -o UserKnownHostsFile=known_hosts -o GlobalKnownHostsFile=none -o ConnectTimeout=20 -o ServerAliveInterval=15"
 ssh="$ssh -o ServerAliveCountMax=4 -p $copy_port $copy_login -s sftp"
@@ -12,6 +13,7 @@ copies() {
   (
     # restic splits the command for ssh at blanks, which a path may have.
     cd "$secrets" || exit 1
+    ## PROGRESS_FPS=0.1 prints the progress every ten seconds. GOGC=20 makes restic use less memory.
     export RESTIC_REPOSITORY="$copy_repository" RESTIC_PASSWORD_FILE=password RESTIC_PROGRESS_FPS=0.1 GOGC=20
     if [ -f s3 ]; then
       { read -r AWS_ACCESS_KEY_ID; read -r AWS_SECRET_ACCESS_KEY; } <s3
@@ -40,6 +42,7 @@ explain() {
   fi
   said=
   # restic does not always wait for what ssh says.
+  ## So after a failed SFTP session, ssh runs once more by itself, to get its error message.
   ! grep -q 'sftp session' "$2" || said=$(cd "$secrets" && $ssh </dev/null 2>&1 >/dev/null | grep . | tail -n 1)
   [ -n "$said" ] || said=$(sed -n 's/^Fatal: //p' "$2" | head -n 1)
   [ -n "$said" ] || said=$(grep . "$2" | tail -n 1)
@@ -50,6 +53,7 @@ explain() {
 ## $1 is a folder for temporary files. The names are sorted by the timestamp in them.
 list_copies() {
   copies 120 snapshots --no-lock --json --tag @TAG@ >"$1/list" 2>"$1/errors" || return
+  ## The JSON has the path of each copy: "/NAME-TIMESTAMP-rREVISION-CHECKSUM.db".
   grep -o '"/[A-Za-z0-9_.-]*-[0-9]*T[0-9]*Z-r[0-9]*-[0-9a-f]*[.]db"' "$1/list" | tr -d '/"' |
     sed 's/.*-\([0-9]*T[0-9]*Z\)-r[^-]*-[^-]*$/\1 &/' | sort | cut -d ' ' -f 2
 }

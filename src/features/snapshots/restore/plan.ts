@@ -84,6 +84,7 @@ function arrange(cluster: ClusterView, restore: RestoreInput, actions: Action[])
   // A restore treats every member as a newcomer, except those that an interrupted run has finished.
   const replacedHosts = cluster.hosts.filter(({ newcomer }) => newcomer);
   return [
+    // Round 0 ends before any other action begins: their default round is 1.
     ...actions.filter(isBeforeStop).map((action) => ({ ...action, round: 0 })),
     ...replacedHosts.flatMap((view) => planUploadAndRestore(cluster, view, restore)),
     ...actions.flatMap((action) => {
