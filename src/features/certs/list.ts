@@ -77,6 +77,7 @@ export async function listCertificates(
   const state = new ClusterState(io.paths.state, profile.name);
   const clients = await listIssuedClients(state, Date.now(), table.refused);
   const lacksCaKey = hasOwnAuthority(profile) && (await state.cas.read('client'))?.hasKey === false;
+  // `acceptedBy` is set only for a revoked certificate that some members still accept.
   const isRevoking = clients.some(({ acceptedBy }) => acceptedBy);
   const progress = await readOperations(io, state, quote(name), isRevoking);
   const reminder = ics === undefined ? undefined : await writeReminder(io, { name, profile, rows, file: ics });

@@ -51,6 +51,7 @@ export async function salvageData(rescue: Rescue, interrupted: Interrupted | und
     onState: (host: string, progress: 'connecting' | 'connected' | 'failed', detail: string) =>
       emit({ type: 'host', host, state: progress, detail }),
   };
+  // Hosts that `--without` names, or that the interrupted rescue has left out, are not contacted.
   const without = [...(options.without ?? []), ...(interrupted?.gone ?? [])];
   const hosts = withLastSeen(loaded.profile.hosts, await state.read()).filter(({ name }) => !without.includes(name));
   return withTransports(hosts, connect, async (transportsOrErrors) => {
@@ -60,6 +61,7 @@ export async function salvageData(rescue: Rescue, interrupted: Interrupted | und
     // An interrupted rescue has saved a snapshot already. The survivors are read again if their data is still in place, because
     // it may have become newer since. They are also read again if release 1.4.0 has replaced their data (`startsOver`).
     const { survivors, startsOver } = interrupted;
+    // `changed` lists the hosts whose data that rescue has replaced or moved aside.
     const isUntouched = survivors.every((name) => !survey.changed.includes(name));
     const allHaveData = survivors.every((name) => survey.withData.includes(name));
     if ((isUntouched || startsOver) && allHaveData) {
@@ -100,7 +102,9 @@ async function readSurvivors(
   const profile = { ...loaded.profile, hosts: loaded.profile.hosts.filter(({ name }) => sources.has(name)) };
   const snapshotRun = { ...run, profile, profileName: reference, state };
   const folder = getRescueFolder(io, profile.name);
+  // `folderOption` is what an error advises for choosing another folder.
   const saved = await captureSnapshot(snapshotRun, sources, { folder, folderOption: 'XDG_STATE_HOME' });
+  // `survivor` had the newest data. `unread` says why the data of other members could not be read.
   const { member: survivor, logProblem, unread } = saved;
   const record = { gone, survivors: withData, survivor, unread };
   try {
@@ -130,8 +134,9 @@ async function isRestoredSince(
   saved: SavedSnapshot,
   sources: Transports,
 ): Promise<boolean> {
-  const { profile, stored } = loaded;
-  if (!stored) return false;
+  const { profile, stored: isSavedProfile } = loaded;
+  // A profile that was given by its path is never rewritten, so the advice to pull it would not help.
+  if (!isSavedProfile) return false;
   const { record } = readSettings(await inspectCluster({ profile, state, signal: run.signal }, sources), profile);
   return record !== undefined && !isOfOtherCluster(saved, record.profile, await state.read());
 }

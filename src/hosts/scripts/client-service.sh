@@ -1,6 +1,11 @@
 ## Lists the processes and services that may run a client of etcd. The caller decides which of them use the client's file.
 ## Arguments: a pattern for the names of the program's executables, the name of its usual service (empty to list only processes), and
 ## the instance that a template would have for that file (Debian runs /etc/patroni/NAME.yml as patroni@NAME).
+## service-report.ts parses the output. It has these records, with tabs between the fields:
+## - process PID PARENT_PID PARENT_NAME USER WORKING_FOLDER ROOT VARIABLE_NAMES, then the command line as base64
+## - systemd PRIMARY_GROUP_OF_USER, then the output of `systemctl show` as base64
+## - openrc NAME STARTED PID PID_FILE USER GROUP
+## - text PATH, then the content of a file of the service as base64
 . ./shell-helpers.sh
 
 programs=$1 usual=$2 instance=$3 units=
@@ -20,6 +25,7 @@ for dir in $(grep -lsE "$programs" /proc/[0-9]*/cmdline | head -n 500); do
   say process "${dir##*/}" "$parent" "$(cat "/proc/$parent/comm" 2>/dev/null)" "$(stat -c %U "$dir" 2>/dev/null)" \
     "$(readlink "$dir/cwd" 2>/dev/null)" "$root" "$(list_variable_names "$dir")"
   head -c 65536 "$dir/cmdline" 2>/dev/null | base64
+  ## The control group names the service of the process: 0::/system.slice/patroni.service.
   units=$units$NL$(sed -n 's|^.*:/system\.slice/\(.*/\)*\([^/]*\.service\)$|\2|p' "$dir/cgroup" 2>/dev/null)
 done
 
@@ -45,6 +51,7 @@ report_systemd_unit() {
   user=$(printf '%s\n' "$shown" | sed -n 's/^User=//p')
   say systemd "$([ -z "$user" ] || id -gn -- "$user" 2>/dev/null)"
   printf '%s\n' "$shown" | base64
+  ## Sends the unit, its drop-ins and its environment files. The latter are shown as "PATH (ignore_errors=no)".
   printf '%s\n' "$shown" | sed -n -E 's/ \(ignore_errors=.*//; s/^(FragmentPath|DropInPaths|EnvironmentFiles)=//p' | tr ' ' '\n' |
     while read -r path; do send "$path"; done
 }
@@ -55,6 +62,7 @@ report_openrc_service() {
   pid_file=$state/options/$1/child_pid
   [ -f "$pid_file" ] || pid_file=$(sed -n 's/^pidfile=//p' "$state/daemons/$1"/* 2>/dev/null | tail -n 1)
   [ -n "$pid_file" ] || pid_file=/run/$1.pid
+  ## The account is the last USER[:GROUP] after `command_user=`, `command_user:=` or `--user`, outside comments.
   # A variable in the value leaves the account unknown.
   account=$(cat "/etc/init.d/$1" "/etc/conf.d/$1" 2>/dev/null | tr -d "\"'" |
     sed -n -E 's/^([^#]*[^#_a-z])?(command_user:?=|--user[ =])([^ }]+).*/\3/p' | tail -n 1)

@@ -21,6 +21,7 @@ trap 'exit 1' HUP INT TERM
 report() {
   printf '%s %s %s\n' "$1" "$(date +%s)" "$2" >"$state/last.new" && mv -f "$state/last.new" "$state/last"
   printf '%s\n' "$2" >&2
+  ## systemd sets INVOCATION_ID, and puts standard error into the journal by itself.
   [ -n "${INVOCATION_ID-}" ] || logger -t etcd-wizard-renewal -- "$2" 2>/dev/null
 }
 fail() { report failed "$1"; exit 1; }
@@ -57,6 +58,7 @@ log_out() {
   (fail() { exit 1; }; call auth/token/revoke-self "$work/empty") && token=
 }
 
+## `is_busy` is true while etcd-wizard works on this host. `enter` changes to a folder, and refuses unsafe links.
 . ./is-busy.sh
 . ./enter.sh
 
@@ -72,6 +74,7 @@ is_due() {
 # sign: a new key and its certificate in $work, verified as etcd will do it.
 sign() {
   ## `name`, `path`, `trust`, `key`, `cn`, `dns` and `ips` are the fields of the current line of `pairs`.
+  ## `path` is the API path that signs, `trust` the CA file, and `key` an algorithm with its options for genpkey.
   new=$work/$name
   sans=$(printf '%s,%s' "$(printf '%s\n' "$dns" | sed 's/[^,]\{1,\}/DNS:&/g')" "$(printf '%s\n' "$ips" | sed 's/[^,]\{1,\}/IP:&/g')" | sed 's/^,//; s/,$//')
   {
@@ -83,6 +86,7 @@ sign() {
     openssl req -new -config "$new.conf" -key "$new-key.pem" -out "$new.csr" 2>"$work/errors" ||
     fail "No key could be made: $(tail -n 1 "$work/errors")"
   # A certificate may not outlive its CA.
+  ## `left` is the lifetime to ask for, in seconds. It ends at least five minutes before the CA does.
   left=$(($(end_of "$trust") - $(date +%s) - 300))
   [ "$left" -lt "$validity" ] || left=$validity
   printf '{"csr":"%s","common_name":"%s","alt_names":"%s","ip_sans":"%s","exclude_cn_from_sans":true,"format":"pem","ttl":"%ss"}' \
@@ -134,6 +138,7 @@ switch() {
 }
 
 due=
+## With the argument `check`, nothing counts as due, so only the login is tested.
 if [ "${1-}" != check ]; then
   ! is_busy || exit 0
   while IFS='|' read -r name _; do ! is_due "$folder/$name.pem" || due=1; done <pairs

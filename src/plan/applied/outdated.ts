@@ -46,6 +46,7 @@ export function readSettings(cluster: ClusterView, wantedProfile: Profile): Sett
  */
 function hasSameMembers({ input: { observed }, leaving }: ClusterView, profile: Profile): boolean {
   if (observed === undefined || observed.members.length === 0) return true;
+  // `observed` omits the member that this run removes (`leaving`), although the cluster still lists it.
   const members = [...observed.members, ...(leaving ? [leaving] : [])];
   const entries = listMembers(profile).map((member) => findListed(members, member));
   // A member has no name until its first start.
@@ -75,6 +76,7 @@ export function listUnseenChanges(
     record.serial < seenRecord.serial && record.profile.etcd.token === seenRecord.profile.etcd.token;
   if (isOlderRecord) return [];
   // As in a three-way merge, both sides are compared with the settings that they last had in common.
+  // After a run with a profile given by its path, `saved` has the settings that the saved profile last agreed with.
   const commonSettings = seenRecord.saved ?? seenRecord.profile;
   const localEdits = listDifferences(commonSettings, savedProfile);
   const changesElsewhere = listDifferences(commonSettings, record.profile);
@@ -143,6 +145,7 @@ export function checkAuthorities(cluster: ClusterView, record: FoundRecord): Pre
   if (!record.isAgreed || ca.client === undefined) return undefined;
   // This run replaces a stolen or expired CA in one step, whatever the members trust.
   if (beginsPhase && rotation?.atOnce) return undefined;
+  // A CA is identified by the SHA-256 of its public key. `record.authorities` lists the client CAs in that form.
   const identify = (pem = '') => inspectChain(input, pem).map(identifyAuthority);
   const knownCas = [...getTrustedCas(cluster, 'client'), ...(cas.client ?? []), ...formerCas].map(identifyAuthority);
   const casOnHosts = hosts.flatMap(({ facts, layout }) => identify(facts.files[layout.trust.client]?.content));

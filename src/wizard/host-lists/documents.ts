@@ -61,9 +61,11 @@ export function explainSyntaxError(text: string): string | undefined {
 export function readValue(value: unknown): ListResult | undefined {
   if (Array.isArray(value)) return readArray(value, {}) ?? readTree(value);
   if (!isObject(value)) return undefined;
+  // KubeKey and k0sctl have their hosts below `spec`.
   const container = isObject(value.spec) ? value.spec : value;
   const hosts = container.hosts ?? container.nodes ?? container.servers;
-  // In `masters: […]`, `nodes: […]`, the nodes are only some of the hosts.
+  // In `masters: […]`, `nodes: […]`, the nodes are only some of the hosts. `readTree` finds addresses at any depth, so
+  // it gets them all. The role 'other' is that of computers with an unrelated job.
   const hasOtherRoleLists = Object.entries(container).some(
     ([key, each]) => each !== hosts && Array.isArray(each) && !['other', undefined].includes(findRole(key)),
   );
@@ -92,6 +94,7 @@ function readArray(items: readonly unknown[], container: Readonly<Record<string,
   const hasAddress = records.some(({ record }) =>
     Object.entries(record).some(([title, text]) => findField(title) !== undefined && findAddresses(text).length > 0),
   );
+  // If no known title has an address, the items are searched for addresses under any key.
   return (
     (hasAddress ? undefined : readTree(items)) ?? {
       entries: toEntries(records),
@@ -114,6 +117,7 @@ function readGroupsOfHosts(groups: Readonly<Record<string, unknown>>): HostList 
       group.children.add(child);
       queue.push([child, inner]);
     }
+    // `ansible-inventory --list` prints the hosts' variables under `_meta.hostvars`, which is read like a group.
     const hosts = [...listMembers(content.hosts), ...listMembers(content.hostvars)];
     for (const [host, variables] of hosts) inventory.addHost(name, host, isObject(variables) ? flatten(variables) : {});
     // Ansible's host names have no spaces. Other programs put lines of /etc/hosts under a key "hosts".

@@ -44,6 +44,7 @@ export function trimAddress(word: string): string {
 export function findAddresses(text: string): { address: string; start: number; end: number }[] {
   const found = new Map<string, { address: string; start: number; end: number }>();
   const candidates = [
+    // Four numbers that are not part of a longer word, as they are in v1.2.3.4, 1.2.3.4.5 or 1.2.3.4-1.
     ...text.matchAll(/(?<![\w.-])\d{1,3}(?:\.\d{1,3}){3}(?!\.?[\w]|-\d|\/\d+\.)/g),
     // The second pattern finds IPv6 addresses. Eight pairs of hex digits are a client ID or an InfiniBand address
     // instead.
@@ -53,6 +54,7 @@ export function findAddresses(text: string): { address: string; start: number; e
   ];
   for (const { 0: address, index: start } of candidates) {
     const end = start + address.length;
+    // For example 10.0.11.0/24 or fd00::/64.
     const isNetwork = /[.:]0?$/.test(address) && /^\/\d/.test(text.slice(end, end + 2));
     // An invalid IPv4 address, such as 10.0.11.999, is kept so that the typo gets reported.
     if ((isIP(address) !== 0 || address.includes('.')) && !isNetwork && !found.has(address))

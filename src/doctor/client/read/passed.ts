@@ -27,18 +27,20 @@ function isExpanded({ text }: Source, { key }: Field): boolean {
  * a later line replaces.
  */
 export function listEffective(source: Source): Literal[] {
+  // Pasted text may be an excerpt, so it does not show which lines take effect.
   if (!source.isFile) return listLiterals(source);
-  const { commands, variables, replaced } = readCommands(source);
+  const { commands, variables, replaced: replacedRanges } = readCommands(source);
   const unit = readUnit(source);
   const isShell = unit !== undefined || isShellFile(source) || source.part.path?.endsWith('.env');
   const launches = [...listContainers(source), ...commands.filter(({ container }) => container).slice(0, 50)];
   const loadedVariables = [...new Set([...variables, ...launches.flatMap((each) => each.variables)])].slice(0, 500);
   return listLiterals(source).flatMap((literal) => {
-    const at = literal.end - 1;
-    const variable = loadedVariables.find((each) => contains(each, at));
+    const lastOffset = literal.end - 1;
+    const variable = loadedVariables.find((each) => contains(each, lastOffset));
     if (variable === undefined) {
-      const isOwn = (unit?.files ?? [source]).some(({ part }) => contains(part, at));
-      return isOwn && !(isShell && replaced.some((each) => contains(each, at))) ? literal : [];
+      // The source's text also has the files that this one loads. Of those, only the loaded variables count.
+      const isInOwnFile = (unit?.files ?? [source]).some(({ part }) => contains(part, lastOffset));
+      return isInOwnFile && !(isShell && replacedRanges.some((each) => contains(each, lastOffset))) ? literal : [];
     }
     // The variable's note, such as a missing "export", matters only if the program has to get it from the environment.
     return { ...literal, note: isShell && !isExpanded(source, variable) ? variable.note : undefined };
@@ -54,11 +56,16 @@ function toLiteral(field: Field): Literal | [] {
   const text = field.values[0]?.text ?? '';
   if (SECRET.test(field.name) || /^(?:-[veuwp]|--(?:volume|mount|env|env-file|publish|user))$/.test(field.key))
     return [];
+  // The name suggests a TLS file, but the value is no usable path: it is inline data, or has an unknown variable.
   const isOpaque = guessRole(field.name) !== undefined && (isInline(text) || UNRESOLVED.test(text));
+  // `scope` names the enclosing blocks, which a flag or variable does not have.
   const literal = { ...field, text, scope: '', isOpaque };
   const hasShape = [ADDRESS, CERTIFICATE_FILE, PATH].some((shape) => shape.test(text));
   return hasShape || isOpaque || isUnknownEndpoint(literal) || WORD_SETTING.test(splitName(field.name)) ? literal : [];
 }
+
+/** Matches no flag: it is not known which flags of an unknown program take no value. */
+const NO_SWITCHES = /^$/;
 
 /** For each command or container that is given an address of etcd: its flags and variables, with their final values. */
 export function listPassed(source: Source): Literal[][] {
@@ -73,11 +80,12 @@ export function listPassed(source: Source): Literal[][] {
   }));
   const byAddress = new Map<number, Literal[]>();
   for (const { variables, words } of isShell ? commands : containers) {
-    const fields = [...readFlags(source, words, /^$/), ...readAssignments(source, words)];
+    const fields = [...readFlags(source, words, NO_SWITCHES), ...readAssignments(source, words)];
     if ([...fields, ...variables].some(({ key }) => ETCD_SERVER.test(key))) continue;
     // The last value of each variable, unless the command sets that variable itself.
     const last = new Map(variables.map((each) => [each.key, each]));
     for (const { key } of fields) last.delete(key);
+    // A variable that the text expands probably reaches the program as an argument, and is among `fields` then.
     const inherited = [...last.values()].flatMap(toLiteral).filter((each) => !isExpanded(source, each));
     const literals = [...fields.flatMap(toLiteral), ...inherited];
     const address = literals.find(

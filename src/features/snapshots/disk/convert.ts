@@ -52,7 +52,9 @@ export async function convertCopiedData(data: CopiedData, conversion: Conversion
       path: data.database,
       command: formatRestoreCommand(reference, data.path, options),
     });
+  // `folderOption` is what an error advises for choosing another folder. Here no flag does that, only cd.
   const target = { folder: resolve(), folderOption: 'cd', expectedBytes: (await stat(data.database)).size };
+  // `files` lists the data directory's files only if it has a write-ahead log.
   const hasNoLog = data.files.length === 0;
   const converted = hasNoLog
     ? await addChecksum(data.database, await chooseCopyPath(target))
@@ -142,7 +144,8 @@ async function installEtcd(
   { io, loaded, reference, options, run }: Conversion,
 ): Promise<boolean> {
   const command = formatRestoreCommand(reference, path, options);
-  // Only a plan with installations is marked `unfinished`. Any other plan is declined below without a question.
+  // `unfinished` means that further steps are planned after these. Only a plan with installations gets that mark, and
+  // any other plan is declined below without a question.
   const arrange = (_cluster: unknown, actions: Action[]) => {
     const installs = actions.filter(({ kind }) => INSTALLS.includes(kind));
     return installs.length > 0 ? { actions: installs, unfinished: true as const } : { actions };
@@ -163,6 +166,7 @@ async function installEtcd(
       },
     },
   };
+  // `hasOwnRecord` keeps this run out of the journal of unfinished operations.
   const operation = { command, allowed, hasOwnRecord: true as const, plan: { arrange } };
   const request = { profile: loaded, profileName: reference, takeOver: options.takeOver ?? [], operation };
   const { watched, isCause: isCausedByCa } = watchCa(installRun);

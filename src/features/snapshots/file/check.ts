@@ -91,6 +91,7 @@ async function findFolder(
     label: t`find the etcd tools`,
   });
   const lines = splitLines(stdout);
+  // The script prints `version X.Y.Z`, and `folder PATH` if one has enough space. Without tools: `missing ADVICE`.
   const readField = (field: string) => lines.find((line) => line.startsWith(`${field} `))?.slice(field.length + 1);
   const [version, folder] = [readField('version'), readField('folder')];
   if (code !== 0 || version === undefined)

@@ -3,7 +3,9 @@
 ## $3 may exist, but must have no member's data.
 set -u
 work=$1 data=$2 log=$3
+## "@!" marks the error line for the caller.
 fail() { printf '%s\n' "@! $1" >&2; exit 70; }
+## `enter FOLDER` is a cd that refuses the links of other accounts. `enter_or_create FOLDER UMASK` also creates it.
 . ../../../hosts/scripts/enter.sh
 ## The folder must belong to this user, and have the file `ready`, which marks a complete restore.
 [ -d "$work" ] && enter "$work" && [ -O . ] && [ -e ready ] || fail 'the new data is not there'
@@ -18,6 +20,7 @@ for folder in "$data" ${log:+"$log"}; do
 done
 chown -hR etcd:etcd "$new/data" || fail 'the owner cannot be set'
 # Interrupted from here on, the data is made again.
+## Without `ready`, the next run restores the snapshot again instead of using data that is half moved.
 rm -- "$new/ready"
 if [ -n "$log" ]; then
   enter "$log"

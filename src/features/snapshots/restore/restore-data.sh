@@ -13,6 +13,7 @@ away() { cd -P .. && rm -rf -- "./${work##*/}"; }
 fail() { printf '%s\n' "@! $1" >&2; [ -z "$made" ] || away; exit 70; }
 made=
 . ../../../hosts/scripts/enter.sh
+## From enter.sh: enters the parent folder, creating it with umask 022. `fresh` creates a private folder and enters it.
 enter_or_create "${work%/*}" 022 && rm -rf -- "./${work##*/}" && fresh "${work##*/}" || exit 70
 made=yes
 trap 'away; exit 143' HUP INT TERM PIPE
