@@ -57,6 +57,7 @@ function startOnChannel(client: Client, command: string, createLostError: () => 
       resolve({ stdin: channel, stdout: channel, stderr, ended, stop: () => stop(client, channel) });
     };
     try {
+      // With Dropbear, the command is tried again if its channel closes before it has started (dropbear.ts).
       if (isDropbear(client)) execBehindGate(client, command, onOpened);
       else client.exec(command, onOpened);
     } catch {

@@ -130,11 +130,15 @@ function ProgramForm({ title, fields, onChange, onEnd, onBack }: ProgramFormProp
   return <Frame title={title} body={[lines, BLANK, about]} />;
 }
 
-/** A small window shows the top, so the command comes before the notes. Only a warning comes before it. */
+/**
+ * A small window shows the top, so the test command comes before the notes. The notes on the CA come first only if its
+ * file lacks the root (`isRootMissing`): most programs then reject the file, although the test command works.
+ */
 function ProgramResult({ title, result, onBack }: { title: Line; result: ProgramFiles; onBack(): void }): ReactNode {
   const { columns } = useWindowSize();
   const { files, host, endpoints, notes, caNotes = [], isRootMissing } = result;
   const toParagraph = (text: string) => paragraph(text, columns - 2, { indent: 1 });
+  // An indented note is a command.
   const caRows = caNotes.map((text) => (text.startsWith(' ') ? renderCommand(text, columns) : toParagraph(text)));
   const heading = host === undefined ? t`CA, certificate and key:` : t`CA, certificate and key on ${host}:`;
   const endpointList = endpoints.join(',');

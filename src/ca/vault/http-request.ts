@@ -47,6 +47,7 @@ export function sendRequest(
     const send = url.protocol === 'https:' ? httpsRequest : httpRequest;
     const outgoing = send(url, {
       agent,
+      // For LIST, the caller has added `?list=true` to the URL, which Vault takes as the same request.
       method: method === 'LIST' ? 'GET' : method,
       headers,
       signal,

@@ -1,4 +1,8 @@
-/** Runs a TLS handshake and records both sides' results, then sends a request: only an answer proves access. */
+/**
+ * Runs a TLS handshake and records both sides' results, then sends a request: only an answer proves access.
+ * Every connection here is `tolerant`: a server certificate that we do not trust does not end it, and `openTls` returns
+ * the reason as `refusal`. `openTls` also fills the array `chain` with the server's certificates.
+ */
 
 import type { Duplex } from 'node:stream';
 import { createSecureContext, type SecureContext, type SecureContextOptions, type TLSSocket } from 'node:tls';
@@ -140,6 +144,7 @@ async function tryOnce(
   const session = { protocol, cipher: socket.getCipher()?.standardName, refusal };
   if (protocol === 'TLSv1.3') await waitForVerdict(socket);
   try {
+    // `ending` is the alert or reset with which the server ended the connection after the handshake.
     const isClosed = secured.ending !== undefined || socket.destroyed || socket.readableEnded;
     if (isClosed) throw secured.ending ?? { code: 'ECONNRESET' };
     return { ...session, ...(await queryEtcd(socket, address, port, timeouts.request)) };

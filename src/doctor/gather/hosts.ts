@@ -54,10 +54,13 @@ async function inspectHost(
 ): Promise<HostEvidence | undefined> {
   const target = request.members.find((member) => member.name === name) ?? { name };
   const questions = buildQuestions(request.members, request.questions?.get(name));
+  // Only a member of a `try` cluster has a folder. It runs on this computer.
   const folder = request.folders?.get(name);
   if (folder !== undefined) return runCheck(name, t`settings, files and log`, () => gatherEmbedded(folder, target));
-  // Only a cluster without a profile needs the resources for a manual fix.
+  // Resources are what a manual fix can use, such as nearby certificates and installed tools. Only a cluster without a
+  // profile (the source `endpoints`) needs them.
   const needsResources = request.source === 'endpoints';
+  // Its hosts are also searched for further members, which may be the given endpoints that have no host of their own.
   const endpoints = request.members.filter((each) => each.clientUrl && !request.hosts.has(each.name));
   const search = needsResources && transport.login ? { endpoints, instance: request.instance } : undefined;
   // Pasted text is assumed to come from the first host.
@@ -80,14 +83,16 @@ function ignoreForeignEtcd(inspection: HostEvidence, { name, clientUrl = '' }: G
   const usesPort = inspection.member.settings
     .filter(({ flag }) => /^(?:listen|advertise)-client-(?:http-)?urls$/.test(flag))
     .some(({ value }) => value.split(',').some((url) => parsePort(url) === parsePort(clientUrl)));
+  // `proxy` is set if the port belongs to etcd's gateway or gRPC proxy, whose inspection is kept.
   if (usesPort || inspection.member.proxy !== undefined) return inspection;
   const member: MemberEvidence = { name, settings: [], unknownSettings: [], files: {}, addresses: [] };
   return { member, lines: [], gaps: [{ host: name, what: t`no etcd on this computer is configured for this port` }] };
 }
 
 /**
- * Returns the host's earlier inspection, unless the host has to be checked again, or its evidence depends on other
- * instances or containers.
+ * Returns the host's earlier inspection, unless the host has to be checked again: its login failed, or `before.hosts`
+ * lists it. Evidence that depends on other instances is not reused either: that of a member that shares its host, of a
+ * container with `routes` from its host, or of a run that found several `clusters` on a host.
  */
 function reuseEvidence({ before, emit }: GatherRequest, name: string): HostEvidence | undefined {
   const member = before?.evidence.members.find((each) => each.name === name);

@@ -57,7 +57,7 @@ const countSlow = memoizeByLog((lines) =>
 );
 /**
  * Whether a "took too long" warning is about milliseconds, and the log has only a few. etcd up to 3.4 puts the duration
- * in brackets.
+ * in brackets, as in "took too long (120.5ms)"; later releases have the field `took`.
  */
 export const isBriefDelay = ({ fields, message }: LogLine, lines: readonly LogLine[]): boolean =>
   /\dms$|took too long [([][\d.]+ms/.test(fields.took ?? message) && countSlow(lines) <= MAX_SLOW;

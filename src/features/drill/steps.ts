@@ -98,6 +98,7 @@ export async function tryRenewal(
   report.renewal = signs === 'now' ? 'works' : 'by-hand';
 }
 
+/** Restores the host's last backup (`snapshot`), or without one a snapshot that is streamed from the member now. */
 export async function tryRestore(
   context: ApplyContext,
   { host, snapshot, version }: ActionOf<'drill-restore'>,
@@ -127,8 +128,9 @@ export async function tryRestore(
       for await (const part of client.snapshot({ idleMs: IDLE_MS, signal })) yield part.bytes;
     };
     const startedAt = performance.now();
-    const restored = await restoreAside(restoreLocation, {
+    const restoredHashes = await restoreAside(restoreLocation, {
       version,
+      // The restored data is checksummed at each revision in `hashes`, and at this one: 0 is its latest.
       revision: 0,
       hashes,
       signal,
@@ -139,9 +141,9 @@ export async function tryRestore(
     });
     return {
       host,
-      revision: Math.max(...restored.map(({ revision }) => revision)),
+      revision: Math.max(...restoredHashes.map(({ revision }) => revision)),
       elapsedMs: Math.round(performance.now() - startedAt),
-      comparison: compareHashes(hashes, restored),
+      comparison: compareHashes(hashes, restoredHashes),
     };
   });
   // An older snapshot may differ for a good reason: after a restore the cluster uses the same revisions again.
@@ -185,11 +187,13 @@ export async function pauseMember(
   const [stop, start] = [manager.stop(String(START_SECONDS)), manager.start('start', String(START_SECONDS))];
   const writes = await writeMeanwhile(await getHealthTarget(context), async () => {
     const failure = await runScript(context, host, PAUSE_MEMBER, {
+      // The number of the stop's arguments tells pause-member.sh where the start script follows.
       args: [String(seconds), String(stop.args.length), stop.script, ...stop.args, start.script, ...start.args],
       // The pause, plus the time limits of the stop and of the start.
       timeoutMs: (seconds + 2 * START_SECONDS) * 1000,
       step: t`stop and start`,
       what: t`etcd could not be stopped and restarted`,
+      // Keeps the script's markers `@stopped` and `@started` out of the log.
       isProgress: (line) => line.startsWith('@'),
     }).then(
       () => undefined,

@@ -172,9 +172,11 @@ export function preflight(cluster: ClusterView, operationCheck: Check = () => []
   if (swappedAddresses) return [swappedAddresses];
   // A changed CA source also causes the finding "trust-changed", which is therefore left out.
   const hasNewCaSource = findings.some(({ id }) => id === 'ca-source-changed');
+  // In a blocked plan with an unfinished member change, `keepUnfinished` keeps only the finding about that change.
   const relevantFindings = keepUnfinished(findings)
     .filter((each) => !(hasNewCaSource && each.id === 'trust-changed') && !isCoveredByKubeadm(each, findings))
     .sort((a, b) => SEVERITY_ORDER[a.severity] - SEVERITY_ORDER[b.severity]);
-  // Only the member of a one-member cluster gets commands that move its data directory.
+  // Only a one-member cluster gets commands that move its data directory. They stop etcd, so they are withheld while
+  // anything else would block the replay after the move.
   return cluster.input.profile.hosts.length === 1 ? withoutBlockedMove(relevantFindings) : relevantFindings;
 }

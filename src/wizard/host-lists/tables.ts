@@ -84,15 +84,15 @@ function readTitled(rows: readonly Row[]): ListResult | undefined {
   const headerIndex = rows.slice(0, MAX_LINES_ABOVE).findIndex(({ cells }) => isTitleRow(cells));
   const titles = rows[headerIndex]?.cells.map(normalizeTitle);
   // A single cell is a heading between the hosts.
-  const hosts = joinContinued(rows.slice(headerIndex + 1)).filter(
+  const hostRows = joinContinued(rows.slice(headerIndex + 1)).filter(
     ({ cells }) => titles?.length === 1 || cells.filter(Boolean).length > 1,
   );
   if (titles === undefined) return undefined;
-  if (hosts.length > 0) return readRecords(titles, hosts);
+  if (hostRows.length > 0) return readRecords(titles, hostRows);
   return isTitleLine(titles.join(' ')) ? { problem: t`This table has headers but no hosts.` } : undefined;
 }
 
-/** A row with nothing but addresses and their interfaces continues the cells above it. */
+/** A row with nothing but addresses and their interfaces, as in "10.0.11.1 (eth0)", continues the cells above it. */
 function joinContinued(rows: readonly Row[]): Row[] {
   const joined: Row[] = [];
   for (const row of rows) {
@@ -114,6 +114,7 @@ function readRecords(titles: readonly string[], rows: readonly Row[], skippedLin
   const sums = records.filter(({ record }) => isSum(record)).map(({ line }) => line);
   return {
     entries: toEntries(records.filter(({ record }) => !isSum(record))),
+    // A survey has whatever was seen on a network; an inventory is a list that someone maintains.
     scope: titles.some(isObservedTitle) ? 'survey' : 'inventory',
     note: describeOtherLines([...skippedLines, ...sums]),
   };
@@ -287,7 +288,7 @@ function readUntitled(rows: readonly Row[], delimiter: string): ListResult | und
     titles.push(cells.every((each) => each === '') ? 'empty' : title);
   }
   const others = titles.filter((title) => title !== 'ip' && title !== 'empty');
-  // Without addresses, or with nothing else, each cell is a host.
+  // Each cell is a host if there is no address column, no other column, or the first row has only IPv4-like cells.
   const isFlat = !titles.includes('ip') || others.length === 0 || first.cells.every((each) => /\d\.\d/.test(each));
   // /etc/hosts has tabs, too.
   const isHostsFile =
@@ -300,6 +301,7 @@ function readUntitled(rows: readonly Row[], delimiter: string): ListResult | und
     stems.size > 1 &&
     !titles.includes('ip') &&
     rows.every(({ cells }) => cells.filter(Boolean).length > 1 && cells.some((each) => /^[^.@]+$/.test(each)));
+  // Such text is no table, and is left to the other readers.
   if ((isFlat && !mayHavePasswords) || isHostsFile) return undefined;
   return mayHavePasswords || titles.includes('unknown')
     ? { problem: t`Add a header row to this table, such as: name;address;user;zone.` }

@@ -15,14 +15,15 @@ import { type Cause, DOWN, ifContainer } from '../types.ts';
  */
 const detectWrongUnitUser = forEachMember((member, { lines }) => {
   const { name, manager, notRunning, dataDir, directives = [] } = member;
-  const { path, owner, denied } = dataDir ?? {};
+  const { path, owner, denied: failedAccessTest } = dataDir ?? {};
   if (manager?.kind !== 'systemd' || notRunning === undefined || path === undefined || owner === undefined)
     return undefined;
   const user = directives.find(({ key }) => key === 'User');
   const deniedLines = lines.filter(
     ({ host, raw }) => host === name && raw.includes(path) && raw.includes('permission denied'),
   );
-  if (owner === 'root' || notRunning.user === owner || (deniedLines.length === 0 && denied === undefined))
+  // The unit is blamed only if the data belongs to another account than root or the unit's, and access was denied.
+  if (owner === 'root' || notRunning.user === owner || (deniedLines.length === 0 && failedAccessTest === undefined))
     return undefined;
   // Only a missing User=, or one in a drop-in (*.conf), is blamed. If the unit file itself names the user, the data has
   // the wrong owner, which the other checks report.
@@ -73,6 +74,7 @@ const detectUnwritableDataDir = forEachMember(({ name, process, notRunning, fact
 
 /** Running etcd or restoring a snapshot as root leaves files that the service user cannot open. */
 const detectForeignDataOwner = forEachMember(({ name, process, notRunning, dataDir }, { lines }) => {
+  // `alien` is a file in the data directory that the service user does not own.
   const foreignFile = dataDir?.alien;
   if (foreignFile === undefined || process !== undefined || notRunning === undefined) return undefined;
   const denied = lines.some(
@@ -138,6 +140,7 @@ export const dataDirNotWritable: Cause = {
   ],
   checks: [detectWrongUnitUser, detectUnwritableDataDir, detectForeignDataOwner, detectWindowsDenial],
   ruledOutBy: [folderIsWritable, etcdIsRunning],
+  // This cause's rank among the consequences of an event that the user mentions; 1 is the likeliest.
   suggestedBy: { restored: 7, 'disk-lost': 5 },
   leadsTo: DOWN,
   instructions: [

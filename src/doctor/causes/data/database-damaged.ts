@@ -55,7 +55,7 @@ const detectDamagedSingle: Check = inPastedText((evidence) => {
   const [line] = damageLines;
   const singleMemberMention =
     listSentences(evidence).find((each) => SINGLE_MEMBER.test(each) && !OTHER_MEMBERS.test(each)) ??
-    // Milvus, Pulsar and others have a single etcd in this mode.
+    // Milvus, Pulsar and others have a single etcd in standalone mode. etcd's own log lines (`isOwn`) do not count.
     lines.find(
       ({ raw, isOwn }) =>
         isOwn !== true &&

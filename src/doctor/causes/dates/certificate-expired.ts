@@ -38,6 +38,7 @@ const listNewestDates = ({ printed = [] }: Evidence): PrintedCertificate[] =>
 /** Finds an expired certificate in pasted output. `evidence.at` is the newest time in the text, or else the present. */
 const detectPrintedExpiry: Check = (evidence) => {
   const isDated = evidence.lines.some(({ at }) => at !== undefined);
+  // An error without a time may be older than the expiry. Certificates shown without any error are judged as of now.
   if (!isDated && !isShownAlone(evidence)) return [];
   return listNewestDates(evidence).flatMap((certificate) =>
     certificate.notAfter !== undefined && certificate.notAfter < evidence.at
@@ -51,10 +52,11 @@ const detectPrintedExpiry: Check = (evidence) => {
 
 /**
  * A logged rejection names only an address. If the member at that address has valid certificates, the expired one
- * belongs to a client on the same host.
+ * belongs to a client on the same host. Pasted text (the source `lines`) is skipped: this needs inspected members.
  */
 const detectClientsOnMembers: Check = (evidence) =>
   (evidence.source === 'lines' ? [] : evidence.lines).flatMap((line) => {
+    // Only a server's rejection of a client counts, and only as expired: "current time … is after …".
     if (line.side !== 'acceptor' || line.port === 'peer' || DATE_ERROR.exec(line.error)?.groups?.order !== 'after')
       return [];
     const member = findMemberAt(evidence, line.remote ?? '');
@@ -110,6 +112,7 @@ const API_SERVER_SUSPICION: Suspicion = {
 
 function suspectApiServer(evidence: Evidence): Suspicion | undefined {
   const refused = listRefusedClients(evidence);
+  // A refused request for /metrics comes from a monitor such as Prometheus, not from the API server.
   if (refused.length === 0 || refused.some(isScraping) || !mayBeKubeadm(evidence)) return undefined;
   // If the user mentions something that points to the wrong CA, such as changed certificates, that is likelier.
   if (findSupportRank(wrongCa, evidence) !== undefined) return undefined;

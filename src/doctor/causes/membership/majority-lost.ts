@@ -109,7 +109,8 @@ function countUnansweredVotes({ lines }: Evidence): Count | undefined {
   const answeringIds = findIds(/received (?:Msg(?:Pre)?VoteResp|vote) from ([0-9a-f]{8,16})/).filter(
     (each) => !candidates.includes(each),
   );
-  const hasLed = lines.some(({ raw }) =>
+  // A leader or a rejected vote shows that other members do answer.
+  const hasHeardOthers = lines.some(({ raw }) =>
     /became leader|elected leader|(?:MsgVoteResp|MsgPreVoteResp) rejection/.test(raw),
   );
   // Lines about failed peer connections point to a more specific cause.
@@ -120,7 +121,7 @@ function countUnansweredVotes({ lines }: Evidence): Count | undefined {
     askedIds.length === 0 ||
     answeringIds.length > 0 ||
     candidates.length !== 1 ||
-    hasLed ||
+    hasHeardOthers ||
     line === undefined
   )
     return undefined;
@@ -190,6 +191,7 @@ function countMentioned(evidence: Evidence): Count | undefined {
   const oneLeftSentence = prose.find((each) => ONE_LEFT.test(each));
   if (oneLeftSentence !== undefined) return { total, down: Math.max(0, total - 1), ...citeSentences(oneLeftSentence) };
   const mostGoneSentence = prose.find((each) => MOST_GONE.test(each));
+  // This wording gives no numbers, and never leads to the steps that rebuild the cluster (`isForGood`).
   if (mostGoneSentence !== undefined)
     return { total: 0, down: 0, ...citeSentences(mostGoneSentence), isForGood: false };
   const oneGoneSentence = prose.find((each) => ONE_GONE.test(each));
@@ -270,7 +272,7 @@ const detectMajorityLoss: Check = inPastedText((evidence) => {
   const isGone = findGoneForGood(evidence) !== undefined;
   const hasReason = lines.some(({ raw }) => OTHER_FAULT.test(raw) && !(isGone && UNKNOWN_HOST.test(raw)));
   if (stuckLines.length === 0 || hasReason) return [];
-  // That check reports a more specific cause, member-not-started.
+  // A second member that was just added and does not run is a more specific cause, member-not-started.
   if ([detectJoinedAndGone(evidence)].flat().length > 0) return [];
   const counts = [
     countListed(evidence),
@@ -278,6 +280,7 @@ const detectMajorityLoss: Check = inPastedText((evidence) => {
     countMentioned(evidence),
     countUnansweredVotes(evidence),
   ].flatMap((each) => each ?? []);
+  // A count needs at least one member left, but fewer than a quorum. A total of 0 already says that too few are left.
   const countsWithoutQuorum = counts.filter(
     ({ total, down }) => total === 0 || (down < total && total - down < getQuorum(total)),
   );

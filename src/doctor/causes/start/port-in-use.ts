@@ -20,7 +20,7 @@ import {
 } from '../../queries.ts';
 import { type Cause, type Check, DOWN } from '../types.ts';
 
-/** The state of a container whose engine may have failed to publish a port. */
+/** The state (`notRunning.said`) of a container whose engine may have failed to publish a port. */
 const NOT_PUBLISHED = /^created|already (?:allocated|in use)/;
 
 /** Another program listens on etcd's port: seen on the host, or by a dial that succeeds while etcd is stopped. */
@@ -31,6 +31,7 @@ const detectPortInUse = forEachUrl(LISTEN_FLAGS, ({ url, parts: listenUrl, setti
   if (parts === undefined || (process !== undefined && notRunning === undefined)) return undefined;
   // Docker's or Podman's own helpers hold a published port while the container restarts, which is no conflict.
   if (container?.network && !NOT_PUBLISHED.test(notRunning?.said ?? '')) return undefined;
+  // A dial's `stage` is where it ended. Any stage after dns and tcp means that something accepted the connection.
   const acceptedDial = dials.find(
     (dial) => dial.to === name && !['dns', 'tcp'].includes(dial.stage) && leadsTo(dial.url, parts),
   );
@@ -73,7 +74,7 @@ type OtherEtcd = NonNullable<MemberEvidence['others']>[number];
 
 /**
  * Whether the other etcd may be what answers at the URL. If it listens on loopback, or the URL has a name instead of an
- * address, the same port is enough.
+ * address, the same port is enough. A host that does not end in a digit is taken for a name.
  */
 function listensAt(other: OtherEtcd, url: string): boolean {
   const dialed = parseUrl(url);
@@ -174,6 +175,7 @@ export const portInUse: Cause = {
   commands: [
     'sudo ss -ltnp',
     ({ unit }) => unit && 'systemctl status --no-pager {pid}',
+    // Lists all services for etcd on the host.
     ({ all }) => all,
     'sudo crictl ps | grep etcd',
   ],

@@ -78,6 +78,7 @@ const readCaFile =
   (source) =>
     format(source).map((section) => ({
       ...section,
+      // An edit of these fields also affects connections that the doctor cannot see, so it gets this warning.
       shared: {
         fields: section.fields.filter(({ key }) => key === APISIX_CA),
         warning: t`APISIX’s plugins use this CA file too. Add the CAs that they need to it.`,
@@ -141,6 +142,7 @@ export const CLIENTS: readonly Client[] = [
         PATRONI_V2,
         yamlMaps(
           PATRONI,
+          // Many programs have a key "etcd", so the file's name or other keys must also point to Patroni.
           (map, { fileName = '' }) =>
             has(map, 'etcd') &&
             (/patroni/.test(fileName) ||
@@ -167,6 +169,7 @@ export const CLIENTS: readonly Client[] = [
       daemon: {
         executables: ['prometheus'],
         listConfigs: (command) => [locatePrometheusConfig(command)],
+        // A sed script that prints the paths in the list "scrape_config_files:".
         includes: String.raw`/^scrape_config_files:/,/^[a-z]/s/^ *- +([^ #]+).*/\1/p`,
         formatTest: (command) => [
           command.executable.replace(/prometheus$/, 'promtool'),
@@ -292,6 +295,7 @@ export const CLIENTS: readonly Client[] = [
       daemon: {
         executables: ['coredns'],
         listConfigs: ({ args }) => [listOptionValues(args, '-conf', '--conf')[0] ?? 'Corefile'],
+        // A sed script that prints the PATH of each "import PATH".
         includes: String.raw`s/^[[:space:]]*import[[:space:]]+([^[:space:]]+).*/\1/p`,
       },
       output: { rank: 2, wording: /\bCoreDNS-\d|\bplugin\/(?:etcd|errors):|\bCorefile\b/ },
@@ -303,6 +307,7 @@ export const CLIENTS: readonly Client[] = [
     needsPort: true,
     ...GO,
     defaultEndpoint: 'http://localhost:2379',
+    // CACERT, CERT and KEY are corefile.ts's names for the positional arguments of the `tls` directive.
     settings: { urls: ['endpoint'], ca: ['CACERT'], certificate: ['CERT'], key: ['KEY'], login: ['credentials'] },
   },
   ...PROXIES,

@@ -33,12 +33,15 @@ const SANDBOX: { directive: RegExp; paths?: RegExp; doubt?: Doubt }[] = [
 
 export function checkSandbox({ section: { launch, folder = '/' } }: ConnectionSettings, config: ReadSettings): Note[] {
   const files = FILE_ROLES.flatMap((role) => config[role]?.path ?? []).map((path) => joinPath(folder, path));
-  const effective = new Map(launch?.directives?.map((each) => [each.name, each]));
-  return [...effective.values()].flatMap(({ name, value, start }) => {
+  // Of several directives with the same name, the last one is kept.
+  const lastByName = new Map(launch?.directives?.map((each) => [each.name, each]));
+  return [...lastByName.values()].flatMap(({ name, value, start }) => {
     const rule = SANDBOX.find(({ directive }) => directive.test(`${name}=${value}`));
-    if (rule === undefined || /^(?:no|false|off|0)$/i.test(value)) return [];
+    const isSwitchedOff = /^(?:no|false|off|0)$/i.test(value);
+    if (rule === undefined || isSwitchedOff) return [];
     const { paths, doubt } = rule;
     if (paths && !files.some((path) => paths.test(path))) return [];
+    // `unseen` notes a gap, something that the doctor cannot check, rather than a fault.
     return { ...unseen(start, t`${name}= changes what the service can access. The doctor tested without it.`), doubt };
   });
 }
@@ -49,22 +52,27 @@ export function checkSandbox({ section: { launch, folder = '/' } }: ConnectionSe
  */
 export function checkUnitVariables({ source, section, rules }: ConnectionSettings): Note[] {
   const command = findCommand(source, section);
-  const { variables } = readCommands(source);
+  const { variables: assignments } = readCommands(source);
   const { urls, hosts, ca, certificate, key } = rules.settings;
   const values = [urls, hosts, ca, certificate, key].flatMap((keys) => findField(section, keys)?.values ?? []);
   return values.flatMap((value) => {
     const written = slice(source, value);
     const names = listReferences(written);
-    const isInAssignment = variables.some((each) => contains(each, value.start));
+    const isInAssignment = assignments.some((each) => contains(each, value.start));
     // Within "sh -c", the shell expands what systemd has left.
     if (names.length === 0 || (command?.nesting && !isInAssignment)) return [];
-    const assigned = isInAssignment
+    const assignmentWithVariable = isInAssignment
       ? value
-      : variables.find((each) => names.includes(each.key) && slice(source, each).includes('$'));
-    if (assigned !== undefined) {
-      const note = lost(assigned.start, t`systemd does not expand variables in the value of another variable.`);
+      : assignments.find((each) => names.includes(each.key) && slice(source, each).includes('$'));
+    if (assignmentWithVariable !== undefined) {
+      // `lost` notes a fault: the setting is in the file, but does not reach the program as written.
+      const note = lost(
+        assignmentWithVariable.start,
+        t`systemd does not expand variables in the value of another variable.`,
+      );
       return { ...note, words: t`Write out the whole value.` };
     }
+    // `--cacert $CA` has the variable as a whole word; `--cacert=$CA` and `$DIR/ca.pem` do not.
     const isWholeWord = /^["']?\$\w+["']?$/.test(written) && source.text[value.start - 1] !== '=';
     const braced = written.replace(/\$(\w+)/g, (_, name) => `\${${name}}`);
     if (isWholeWord || braced === written) return [];
