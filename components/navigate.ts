@@ -48,6 +48,7 @@ export function findStart(start: StartAt): Destination {
     case 'sandbox':
       return { to: 'sandbox', pane: start.pane };
     case 'cluster':
+      // The cluster's shell did not open. The error leads back to the health pane (`isLive`).
       if (start.error) return { to: 'error', error: start.error, returnsTo: { name: start.name, isLive: true } };
       return { to: 'health', name: start.name };
     case 'home':
@@ -105,8 +106,8 @@ export function followAction(
 /** Chooses the screen after a run. A fix from the doctor leads back to the doctor. */
 export function followRun(name: string, options: RunOptions, result: RunResult): Destination {
   const { outcome } = result;
-  // leaveAfter: the run followed the wizard. pane: it ran in the sandbox. fixes: the doctor's report that it fixes.
-  const { leaveAfter = false, pane, fixes } = options;
+  // `pane` is set if the run was in the sandbox. `fixes` is the doctor's report whose findings the run fixes.
+  const { leaveAfter: followsWizard = false, pane, fixes } = options;
   if (fixes !== undefined) {
     const target = pane === undefined ? { profile: name } : { embedded: pane.source.title };
     return {
@@ -122,16 +123,19 @@ export function followRun(name: string, options: RunOptions, result: RunResult):
   if (outcome === 'removed') return { to: 'home' };
   if (outcome !== 'declined') return { to: 'back' };
   const savedMessage = t`${UNCHANGED} ${name} is saved; press Enter to set it up at any time.`;
-  return { to: 'back', message: leaveAfter ? savedMessage : UNCHANGED };
+  return { to: 'back', message: followsWizard ? savedMessage : UNCHANGED };
 }
 
 /** Whether the cluster's health pane follows the run, instead of the page that started it. */
-function leadsToHealth({ leaveAfter = false, operation }: RunOptions, outcome: RunResult['outcome']): boolean {
+function leadsToHealth(
+  { leaveAfter: followsWizard = false, operation }: RunOptions,
+  outcome: RunResult['outcome'],
+): boolean {
   const kind = operation?.kind;
   // The pages of certificates and members show the result themselves.
   const isRenewal = operation?.kind === 'replay' && operation.renew !== undefined;
   if (isRenewal || kind === 'rotate-ca' || kind === 'revoke' || kind === 'members') return false;
-  if (outcome === 'nothing-to-do') return leaveAfter || kind === 'settings' || kind === 'connect';
+  if (outcome === 'nothing-to-do') return followsWizard || kind === 'settings' || kind === 'connect';
   if (outcome === 'saved') return kind === 'recovery-kit';
   return outcome === 'healthy';
 }

@@ -36,7 +36,8 @@ async function openDoctor(io: CommandIo): Promise<number> {
   if (await canUseInk(io)) return (await import('../app/open.ts')).openAppAt(io, { start: 'doctor' });
   if (!io.flags.json && (io.interactive || io.flags.plain)) {
     const { openDoctorMenu } = await import('./menu.ts');
-    if ((await openDoctorMenu(io)) || io.interactive) return EXIT.ok;
+    const hasChosen = await openDoctorMenu(io);
+    if (hasChosen || io.interactive) return EXIT.ok;
   }
   throw new WizardError('usage', t`Nothing to diagnose.`, {
     why: t`The doctor needs a profile, endpoints or log lines.`,
@@ -127,7 +128,9 @@ async function diagnoseEndpoints(io: CommandIo, options: DoctorOptions): Promise
   const { createInspectOptions } = await import('./inspect-options.ts');
   const inspectOptions = await createInspectOptions(io, options);
   const first = await inspectEndpoints(io, options, inspectOptions);
+  // On a host with several clusters, later inspections and printed commands stay with the one that was chosen.
   const chosenOptions = keepInstance(options, first.evidence);
+  // Offers to log in to the other members' hosts, too. The result is undefined if no login was added.
   const withAllLogins = await (await import('./other-members.ts')).completeLogins(io, chosenOptions, first);
   const inspection = withAllLogins ? await inspectEndpoints(io, withAllLogins, inspectOptions) : first;
   const { suggestCheck, suggestFix, suggestNext } = await import('./next.ts');

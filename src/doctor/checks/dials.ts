@@ -1,4 +1,7 @@
-/** Maps failed connection attempts to causes and symptoms. */
+/**
+ * Maps failed connection attempts (dials) to causes and symptoms. A dial's `stage` is where it ended, or `ok`. Its
+ * `plain` is how the port answered a plain-text probe: `tls` means that the port speaks TLS.
+ */
 
 import { t } from '../../base/language.ts';
 import { unique } from '../../base/unique.ts';
@@ -124,6 +127,7 @@ function checkConnection(dial: DialEvidence, evidence: Evidence): Verdict[] {
       .map((each) => formatSide(each.from)),
   );
   const reaching = reachingHosts.length > 0 ? t` and ${reachingHosts.join(', ')} can reach that port` : '';
+  // A member has `facts` only if its host could be inspected, which shows that the host is up.
   const reachableNote =
     findMember(evidence, to)?.facts !== undefined || reachingHosts.length > 0
       ? t`, although the host is reachable${reaching}: a firewall or route is dropping packets`
@@ -133,6 +137,7 @@ function checkConnection(dial: DialEvidence, evidence: Evidence): Verdict[] {
     id: 'peer-unreachable',
     ...(areHostsUp && {
       title: t`The host is up, but a firewall or route is dropping etcd’s packets`,
+      // '…' stands for the cause's general instructions.
       instructions: [OPEN_PORTS, '…'],
     }),
     text: t`${formatSide(from)} gets no response from ${url} (${code})${reachableNote}.`,
@@ -166,7 +171,7 @@ export const listUnreachedEndpoints = ({ dials, client }: Evidence): string[] =>
     (dial) =>
       isFromController(dial) &&
       dial.port === 'client' &&
-      // Refusing a dial without a certificate is correct.
+      // A member is right to refuse a dial without a certificate, so that dial counts only if the client has none.
       (dial.certificate === 'client' || client?.certificate === undefined),
   );
   return unique(

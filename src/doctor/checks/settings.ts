@@ -30,6 +30,7 @@ export function getEtcdVersion({ process, sample, facts }: MemberEvidence): stri
   return /^\d+\.\d+\.\d+/.test(version ?? '') ? version : undefined;
 }
 
+/** Whether a setting is written in a YAML file. `from` is its place, such as "/etc/etcd/etcd.yml:12". */
 export const isYaml = (member: MemberEvidence, from: string): boolean => {
   const file = getSettingValue(member, 'config-file');
   return (file !== '' && from.startsWith(file)) || /\.ya?ml(?::\d+)?$/.test(from);

@@ -92,6 +92,7 @@ function findServedScheme(
       dialledListeners.length > 0 ? dialledListeners : listeners,
       (url) => t`etcd serves clients on ${url}.`,
     );
+  // The client's own pasted settings may have a "cert-file" too, which says nothing about the server.
   const certificate = find(CERTIFICATE_SETTING).find((path) => path !== clientSettings?.certificate);
   if (certificate !== undefined) return { holds: true, text: t`etcd has a server certificate: ${certificate}.` };
   const logged = lines.find(
@@ -134,6 +135,8 @@ function readErrorFacts({ id, lines = [] }: Pick<RuleMatch, 'id' | 'lines'>): Co
 }
 
 function readCommandFacts({ lines, program }: Evidence): ConnectionFacts {
+  // `isReachedWithCa`: the text also has a curl with --cacert that etcd answered. That suggests that the CA is what the
+  // failing client lacks, so it counts as "CA given" being false.
   const { isReachedWithCa, lacksCertificate } = readTypedCommands(lines);
   const isCertificateGiven = hasCertificate(lines);
   const isTool = findProgram(program)?.isTool === true;
@@ -241,6 +244,7 @@ export function weighCandidate(
  */
 export function weighSettings(evidence: Evidence, causes: readonly Cause[]): RuleMatch[] {
   const { clientSettings, program, lines } = evidence;
+  // Nothing is suspected for a command-line tool, or if the text has a response of etcd, which shows a connection.
   if (clientSettings === undefined || findProgram(program)?.isTool || lines.some(({ raw }) => ETCD_RESPONSE.test(raw)))
     return [];
   const matches = Object.keys(CAUSE_CONDITIONS)

@@ -2,6 +2,12 @@
 ## would use.
 ## The services in `asked_services` come first and in that order, because facts-parse.ts matches them by position. With
 ## the question `discover`, every other service that starts etcd follows.
+## Each `asked_` variable holds one question of the caller, with a value on each line. `NL` is a line break.
+## From shell-helpers.sh: `say KEY FIELD...` prints a record, and `lines KEY TEXT` prints one for each line of TEXT.
+## From discovery-processes.sh: `text PATH` adds a file to those whose content is reported, and `settings PATH...` also
+## adds the configuration files that they name. `report_environment KEY` prints the etcd variables in `environment`.
+## From discovery-launch.sh: `list_unit_files` sets `unit_files`, and `scan_file` follows a file to those that it names.
+## discovery.ts fills in the placeholder WORD, a pattern for etcd as a word of a command.
 
 . ./discovery-launch.sh
 # read_unit PROPERTIES: collects what a unit starts.
@@ -43,12 +49,14 @@ if [ -d /run/systemd/system ]; then
     for path in $(grep -lsE '^(ExecStart=|[[:space:]]+)@WORD@' "$@"); do
       case $path in *.conf) path=${path%.d/*} ;; esac
       service=${path##*/}; service=${service%.service}
+      ## Skips etcd, which is put first below, and templates such as etcd@, which have no state.
       case $service in etcd | *@) ;; *) found=$found$service$NL ;; esac
     done
     [ -z "$found" ] || found=$(printf %s "$found" | sort -u | head -n 20)
     found=etcd$NL$found
   fi
   set --
+  ## Collects the unit names in the positional parameters, each once.
   for service in $asked_services $found; do
     case $service in *.timer) ;; *) service=$service.service ;; esac
     case "$NL$*$NL" in *"$NL$service$NL"*) ;; *) set -- "$@" "$service" ;; esac
@@ -88,11 +96,13 @@ elif [ -d /run/openrc ]; then
   done
 fi
 for launch_file in $all_files; do
+  ## Skips a path with wildcards, which EnvironmentFile= allows.
   case $launch_file in *[*?[]*) ;; *) scan_file "$launch_file" ;; esac
 done
 
 # A copy beside the manifest defines the same pod, and the kubelet may start it instead.
 set --
+## Collects the files in the manifest folders that the caller has not already asked for by name.
 for folder in $asked_manifests; do
   set +f
   for path in "$folder"/*; do [ ! -f "$path" ] || has_line "$asked_files" "$path" || set -- "$@" "$path"; done

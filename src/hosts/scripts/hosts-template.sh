@@ -12,6 +12,7 @@ is_rewritten() {
   else grep -qi "manage_etc_hosts. as True" /etc/hosts; fi
 }
 if is_rewritten 2>/dev/null; then
+  ## `distribution` (facts-report.sh) has ID and ID_LIKE of os-release, possibly in quotes: ubuntu "debian".
   IFS=" \"'"
   for family in $distribution; do
     case $family in fedora | rhel | centos) family=redhat ;; esac

@@ -32,7 +32,8 @@ holder() {
 # A time in the future is from before the clock was corrected.
 ## `fresh`: true if the lock just read is still valid: its run is not known to have ended, and it is not stale.
 fresh() { { [ -z "$gone" ] || [ "$held" != "$gone" ]; } && [ "$age" -lt "$stale" ] && [ "$age" -gt "-$stale" ]; }
-## `tell STATE`: prints the state with the details of the lock just read.
+## `tell STATE`: prints `STATE AGE CLUSTER OWNER RUN` for the lock just read, with its age in seconds. STATE is `held`
+## (by another run), `stale` (and replaced by this run) or `lost` (no longer held by this run).
 tell() { printf '%s\t%s\t%s\t%s\t%s\n' "$1" "$age" "$theirs" "$name" "$held"; }
 refuse() {
   rm -f -- "$own"
@@ -56,14 +57,17 @@ case $1 in
         holder "$lock"
         fresh && refuse
         # Of several runs that replace a stale lock, one gets the guard, and replaces the lock without a gap.
+        ## The guard is a second lock, held only during the replacement. `seen` identifies the stale lock.
         guard=$lock.takeover
         seen=$held:$since
         if ! ln -- "$own" "$guard" 2>/dev/null; then
+          ## Another run is replacing the lock. A guard that a dead run has left is removed for the next attempt.
           holder "$guard"
           fresh || rm -f -- "$guard"
           refuse
         fi
         holder "$lock"
+        ## The lock is replaced only if nobody has taken or refreshed it meanwhile. If it is gone, it is taken as usual.
         if [ -e "$lock" ] && [ "$held:$since" = "$seen" ]; then
           tell stale
           mv -f -- "$own" "$lock" || { rm -f -- "$own" "$guard"; exit 3; }
@@ -75,6 +79,7 @@ case $1 in
       fi
     fi
     rm -f -- "$own"
+    ## This run now has the lock. The line reports when an earlier run last released it.
     printf 'released\t%s\n' "$(last_release "$lock")"
     ;;
   refresh)

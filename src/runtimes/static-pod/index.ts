@@ -1,4 +1,7 @@
-/** A member that the kubelet runs as a static pod, with its settings as flags in the manifest. */
+/**
+ * A member that the kubelet runs as a static pod, with its settings as flags in the manifest. The kubelet starts any
+ * manifest at `confFile` at once, so a new one, or that of a stopped member, is kept at `waitingFile`.
+ */
 import { posix } from 'node:path';
 import { t } from '../../base/language.ts';
 import { quote, quoteAll } from '../../base/quote.ts';

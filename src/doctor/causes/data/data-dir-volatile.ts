@@ -46,6 +46,7 @@ const detectRenamedFolder: Check = inPastedText(({ lines }) => {
 /** Data in a folder that is emptied at boot, or that depends on where etcd was started. */
 const detectVolatileData: Check = inPastedText(({ lines }) => {
   const complaint = lines.find(({ isProse, raw }) => isProse === true && DATA_GONE.test(raw));
+  // Data that is lost with a container is another cause (data-in-container.ts).
   if (complaint === undefined || definesContainer(lines)) return [];
   const settingLine = lines.find(({ raw, isProse }) => isProse !== true && ANY_DATA_DIR.test(raw));
   const path = ANY_DATA_DIR.exec(settingLine?.raw ?? '')?.groups?.path;

@@ -94,6 +94,7 @@ function checkCaller(evidence: Evidence, caller: MemberEvidence, acceptor: Membe
   if (lacksLookup) return undefined;
   const resolves = Object.fromEntries(lookupResults.map(({ name, addresses }) => [name, [...addresses]]));
   if (isPeerAccepted(address, dnsNames, { reverse: reverse ?? [], resolves })) return undefined;
+  // The placeholders of the remedies. {name} is the rejected address, which `listRejectedSources` also reads.
   const values = { name: address, remote: caller.name, ...locate(certificateFile) };
   const failedLookups = lookupResults.filter(({ addresses }) => addresses.length === 0);
   // The certificate has only DNS names, and none of them resolves.

@@ -30,6 +30,8 @@ function listSharedImports(source: Source, block: ConfigDirective): ConfigDirect
   const names = imports.filter(({ parent }) => parent === block).flatMap(getArguments);
   if (!imports.some((each) => each.parent !== block && names.includes(getArguments(each)[0] ?? ''))) return [];
   const { file } = locate(source, block.start);
+  // Imported directives are among the block's children. Those of a snippet keep the snippet as their `parent`, and
+  // those of a file lie in another file than the block.
   return block.children.filter(({ parent, start }) => parent !== block || locate(source, start).file !== file);
 }
 
@@ -71,6 +73,7 @@ function readEtcdBlock(source: Source, block: ConfigDirective): Section {
     rewrite: { keys: ['CERT', 'KEY', 'CACERT'], write: rewriteTls },
     // A Corefile in a ConfigMap is used in a pod whose mounts are unknown.
     container: isInConfigMap ? { mounts: [] } : undefined,
+    // With a `tls` directive, every endpoint uses TLS unless it starts with http://.
     ...(tls && { rules: { usesTls: ({ scheme }) => scheme !== 'http' } }),
   };
 }

@@ -10,7 +10,7 @@ import type { Field, Section, Source, Splice, TextRange } from './source.ts';
 export interface Library {
   /** Matches code that uses the library. */
   marker: RegExp;
-  /** Its own names for the files, which show that one is set even where its path is computed. */
+  /** The library's parameter names, such as `cert_key`. They show that a file is set even if its path is computed. */
   names: Partial<Record<ClientFileRole | 'scheme', string>>;
   /**
    * Matches the setting that turns TLS on. Its groups are the setting's name and, if the files are set up elsewhere, a
@@ -37,7 +37,7 @@ export function addArguments(
   const mark = match?.[0].includes("'") ? "'" : '"';
   const keywords = settings.map(([role, value]) => [names[role as ClientFileRole], quoteLike(mark, value)]);
   if (!match || keywords.some(([name]) => name === undefined)) return undefined;
-  // Keyword arguments must not come before positional ones.
+  // Keyword arguments must not come before positional ones, so `name=` or the closing bracket has to follow the match.
   const end = match.index + match[0].length;
   if (!/^\s*(?:\w+\s*=|\))/.test(source.text.slice(end, end + 200))) return undefined;
   const splices: Splice[] = [];
@@ -47,6 +47,7 @@ export function addArguments(
     if (empty) splices.push({ ...empty, text: `${name}=${value}` });
     else text += `${name}=${value}, `;
   }
+  // An insertion covers no text, so the user is shown the start of the call (`context`).
   if (text !== '') splices.push({ start: end, end, text, context: { start: match.index, end } });
   return splices;
 }
@@ -56,6 +57,7 @@ export function addArguments(
  * @param from the start of the call's arguments
  */
 function findEmptyArgument({ text }: Source, from: number, name: string): TextRange | undefined {
+  // The arguments up to the call's closing bracket, with at most one level of brackets inside.
   const [list = ''] = /^(?:[^()]|\([^()]*\))*/.exec(text.slice(from, from + 2000)) ?? [];
   const found = new RegExp(`\\b${name}\\s*=\\s*(?:None\\b|""|'')`).exec(list);
   if (found === null) return undefined;
@@ -83,5 +85,6 @@ export function readLibraryUse(source: Source, library: Library | undefined): Pi
   const place = { name, start: tls.index, end: tls.index };
   // TLS is on, which the readers express as the setting `plain` with the value false.
   fields.push({ ...place, key: 'plain', values: [{ ...place, text: 'false', write: String }] });
+  // `elsewhere` points to a part that may hold the TLS settings but cannot be read: here, the variable's value.
   return { fields, elsewhere: variable ? { ...place, key: '', values: [] } : undefined };
 }

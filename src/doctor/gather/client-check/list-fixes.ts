@@ -44,7 +44,7 @@ interface FixRequest extends TrialRequest {
 
 /** @returns undefined if the client has no fault */
 export async function listFixes(request: FixRequest): Promise<ClientFixes | undefined> {
-  // The planner adds sudo itself.
+  // The fixes' commands get no "sudo " here, because the code that plans the repair adds it.
   let tests: ClientTest[] = request.tests.map((test) => ({ ...test, sudo: '' }));
   const test = tests.find((each) => listOutcomes(each).some(({ failure }) => failure));
   if (test === undefined) return undefined;
@@ -112,12 +112,16 @@ function findNextGroup(tests: readonly ClientTest[], result: ClientFixes, seen: 
 function chooseRemedy({ test, probe, failure }: FailureGroup[number]): Remedy {
   const isOfCertificate = failure.setting !== undefined && failure.setting === test.config.certificate;
   if (probe !== undefined && isOfCertificate && failure.check === 'dates') return renewCertificate(test, probe);
-  const isLocked = test.files.key?.key?.encrypted && failure.id === 'key-not-parsable';
+  const keyFile = test.files.key;
+  const isLocked = keyFile?.key?.encrypted && failure.id === 'key-not-parsable';
   if (probe === undefined || !isLocked) return failure.fix;
   // The proposed certificate may be an existing one nearby. It is used only if it is this client's own.
   const issued = provideCertificate(test, probe);
   const existingCertificate = test.nearby.find(({ path }) => path === issued.change?.certificate);
-  return existingCertificate && isOwnPair(test, existingCertificate) ? issued : describeIssuing(test, probe, false);
+  const isAnonymous = false;
+  return existingCertificate && isOwnPair(test, existingCertificate)
+    ? issued
+    : describeIssuing(test, probe, isAnonymous);
 }
 
 /**
@@ -157,6 +161,7 @@ function describeFix(chosen: FailureGroup, texts: ReadonlyMap<string, string>): 
   const needs = {
     ca: providesFiles && isNew(change.ca),
     certificate: providesFiles && isNew(change.certificate),
+    // The new certificate must have no Common Name, which etcd's JSON gateway rejects once authentication is on.
     isAnonymous: failure.check === 'limits' && failure.id === 'auth-permission-denied',
   };
   const commands = providesFiles ? [] : (failure.fix.commands ?? []);
@@ -216,6 +221,7 @@ async function retest(
 ): Promise<ClientTest[]> {
   const providing = fixes.filter((fix) => changesFiles(fix) || fix.isInstalled);
   const created = providing.flatMap(({ change }) => FILE_ROLES.flatMap((role) => change[role] ?? []));
+  // The files that the fixes would create, by path. Their content is not known yet.
   const planned = new Map(created.map((path) => [path, undefined]));
   const earlier = originals.flatMap(({ probes }) => probes);
   const retests = (await reread(texts)).flatMap((config, index) => {

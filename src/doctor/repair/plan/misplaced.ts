@@ -15,7 +15,10 @@ import { NoStepsError, ROLES } from './change.ts';
 /** Thrown if the cluster's CA cannot be determined until the missing files are found. */
 export class MissingFilesError extends NoStepsError {}
 
-/** A broken link does not count as missing: it belongs to whatever maintains it. */
+/**
+ * A broken link (`target`) does not count as missing: it belongs to whatever maintains it. Nor does a path that is only
+ * inside etcd's container, and not mounted from the host.
+ */
 const isMissing = (file: FileEvidence | undefined): boolean =>
   file?.exists === false && file.target === undefined && file.inside?.mounted !== false;
 

@@ -20,6 +20,7 @@ is_stopped() {
 quote_log() { [ -z "$1" ] || printf "$say_log" "$me" "$1"; }
 member_cause() {
   ## `depth` is how many groups of log patterns count (watch-cause.ts). For a stopped service, only the reasons for an exit do.
+  ## watch-cause.ts also fills in the awk program that picks the line. `say_stopped` is a sentence from host-files.ts.
   depth=@CAUSE_COUNT@
   if is_stopped; then printf '%s ' "$say_stopped"; depth=1; fi
   quote_log "$(member_log | awk -v depth=$depth '@PICK_CAUSE@')"

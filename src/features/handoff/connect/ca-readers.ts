@@ -35,7 +35,7 @@ export interface Reading {
   restart: string;
 }
 
-/** Linux reports start times in hundredths of a second. */
+/** Linux reports the times of a process in ticks, which are hundredths of a second. */
 const TICK_MS = 10;
 /** A clock that is further off may have jumped since the file was written. */
 const MAX_SKEW_MS = 60_000;
@@ -82,8 +82,10 @@ export async function measureReader(
   const args = [caFile, reader.process, reader.unit ?? ''];
   const label = t`inspect the client`;
   const { stdout } = await transport.exec(SCRIPT, { args, privileged: true, signal, timeoutMs: 30_000, label });
+  // The first line has the host's time and the CA file's, in epoch seconds, and the age of the process in ticks. The
+  // file's certificates follow.
   const [times = '', ...pem] = stdout.toString().split('\n');
-  const [hostSeconds = 0, writtenSeconds = 0, ticks = Number.NaN] = times.split(' ').map(Number.parseFloat);
+  const [hostSeconds = 0, writtenSeconds = 0, ageTicks = Number.NaN] = times.split(' ').map(Number.parseFloat);
   const certificates = tryInspect(pem.join('\n'));
   if (certificates.length === 0 || !Number.isFinite(hostSeconds + writtenSeconds)) return undefined;
 
@@ -94,7 +96,7 @@ export async function measureReader(
   if (before && cas.every((each) => before.cas.includes(each))) gainedAt = Math.min(gainedAt, before.gainedAt);
   else if (!isRecent) gainedAt = Math.min(gainedAt, Math.max(...certificates.map(({ notBefore }) => notBefore)));
   // The script prints "stopped" in place of the ticks if there is no process.
-  const status = Number.isNaN(ticks) ? 'stopped' : compareStart(ticks * TICK_MS, hostSeconds * 1000, gainedAt);
+  const status = Number.isNaN(ageTicks) ? 'stopped' : compareStart(ageTicks * TICK_MS, hostSeconds * 1000, gainedAt);
   const commands = toRootCommands(transport, [reader.restart(transport.init ?? 'systemd')]);
   return {
     place,

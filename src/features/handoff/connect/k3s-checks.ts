@@ -64,6 +64,7 @@ export const listPreparations = (hosts: readonly ProgramHost[]): string[] => [
 ];
 
 const trim = (lines: readonly string[]): string[] => lines.map((line) => line.trim());
+// "missing" names a missing tool, which can only be curl. "closed" lists the ports of K3s without a firewall rule.
 const lacksCurl = (server: ProgramHost): boolean => server.found.has('missing') && !isInstalled(server);
 const hasClosedPorts = ({ facts, found }: ProgramHost): boolean => facts.firewall !== undefined && found.has('closed');
 
@@ -156,6 +157,7 @@ function checkAccess({ input: { profile, client } }: ProgramHost): Findings {
 function listCgroupSteps(hosts: readonly ProgramHost[]): string[] {
   if (hosts.length === 0) return [];
   const steps = hosts.map((server) => {
+    // The file with a Raspberry Pi's kernel command line.
     const [file] = server.found.get('cmdline') ?? [];
     if (file === undefined) return t`${server.host.name}: add "${CGROUP_FLAGS}" to the kernel command line and reboot.`;
     // The command appends the flags to the line with "root=", unless they are already there.

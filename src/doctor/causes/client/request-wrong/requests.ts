@@ -1,7 +1,7 @@
 /**
  * Patterns for the cause `request-wrong`: requests that etcd or its client refuses. Each supplies its remedy as
  * `values.step`, which fills the placeholder {step} in the cause's instructions. `ifText` makes a pattern depend on the
- * whole pasted text; `isProse` marks the user's own words in it.
+ * whole pasted text; `isProse` marks the user's own words in it, and `isLogged` the output of a service or container.
  */
 
 import { t } from '../../../../base/language.ts';
@@ -201,6 +201,7 @@ export const REQUEST_PATTERNS = withDefaults({ on: 'text', blames: 'nobody' }, [
     },
     on: 'line',
     title: t`The client connects to localhost over IPv6, where etcd is not listening`,
+    // The text must also name the IPv4 address without a refusal, as a sign that etcd listens there.
     when: ifText((lines) => lines.some(({ raw }) => /127\.0\.0\.1:2379\b(?!.{0,80}refused)/.test(raw))),
   },
   {
