@@ -36,7 +36,14 @@ export interface EtcdUsers {
   roles: Record<string, RolePermission[]>;
 }
 
-/** Fields of a protobuf message by number; a nested record is a message of its own. */
+/**
+ * Fields of a protobuf message by number, as in etcd's rpc.proto; a nested record is a message of its own. In the
+ * requests here, field 1 is the name of the user or role. The others are:
+ * - RoleGrantPermission: 2 the permission (1 type, 2 key, 3 end of the range).
+ * - RoleRevokePermission: 2 key, 3 end of the range.
+ * - UserGrantRole and UserRevokeRole: 2 the role.
+ * - UserAdd: 2 the password, 3 options (1 the user has no password).
+ */
 export interface MessageFields {
   [field: number]: string | bigint | boolean | Buffer | MessageFields;
 }
@@ -171,6 +178,7 @@ function listStepsOfUser(wanted: WantedUser, existing: readonly string[] | undef
   const isCreatedHere = !existing || existing.every((each) => each === PASSWORD_ROLE);
   const markerRoles = hasPassword ? [PASSWORD_ROLE, MARK] : [MARK];
   const wantedRoles = isCreatedHere ? [...markerRoles, role] : [role];
+  // Only a limited user loses its other roles, because those could widen its access.
   const surplusRoles = access ? (existing ?? []).filter((each) => ![role, MARK, PASSWORD_ROLE].includes(each)) : [];
   return [
     ...(existing ? [] : [addUser(name, hasPassword)]),

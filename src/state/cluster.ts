@@ -122,6 +122,7 @@ export class ClusterState {
       clients,
       ...(Object.keys(requests).length > 0 && { requests }),
       ...(rotation && { rotation }),
+      // `cas.next` is the phase of a CA rotation that this run is about to begin.
       ...(this.cas.next && { beginsPhase: true }),
       ...(formerCas.length > 0 && { formerCas }),
       ...(operations.length > 0 && { operations }),
@@ -198,6 +199,7 @@ export class ClusterState {
    * hosts that may be stolen (`withheld`) stay for the next cluster of this name.
    */
   async forgetCluster(): Promise<void> {
+    // Ends a CA rotation, deletes its test certificate (the "probe"), and drops every unfinished operation.
     await this.cas.conclude();
     await this.clients.deleteProbe();
     await this.operations.end(() => true);

@@ -103,6 +103,8 @@ export class RepairLog {
     const record = this.#record;
     this.#recordProgram(record, { undo, isOfProgram }, repair);
     record.newKeys = unique([...(record.newKeys ?? []), ...listNewKeys(repair)]);
+    // A "stage" is one host's changes between two restarts, latest first. A later step's entry with the same ID covers
+    // the earlier steps too, and so replaces theirs. A member's `host` in the evidence is its SSH login.
     for (const each of isOfProgram ? [] : undo) {
       const stage = { ...each, id: `${stamp} ${each.id}`, login: findMember(evidence, each.host)?.host ?? '' };
       record.stages = [stage, ...record.stages.filter(({ id }) => id !== stage.id)];
@@ -117,6 +119,7 @@ export class RepairLog {
     if (record === undefined || undo.length + files.length === 0) return;
     // `beforeStep` has put this step's files first.
     for (const file of record.files.slice(0, files.length)) file.sha256 = await hashFile(file.path);
+    // `finished` lists, by login, the undo scripts of the steps that ran to their end.
     for (const { host, scripts } of undo) {
       const login = isOfProgram ? PROGRAM : (record.stages.find((stage) => stage.host === host)?.login ?? '');
       record.finished = { ...record.finished, [login]: unique([...scripts, ...(record.finished?.[login] ?? [])]) };
@@ -135,11 +138,12 @@ export class RepairLog {
       const { title, restart } = repair.program;
       const newScripts = isOfProgram ? undo.flatMap((each) => each.scripts) : [];
       const scripts = [...newScripts, ...(record.program?.scripts ?? [])];
-      const { name, test } = evidence.failing?.test.service ?? {};
-      const service = name === undefined ? undefined : { name, test };
+      const { name, test: configTestCommand } = evidence.failing?.test.service ?? {};
+      const service = name === undefined ? undefined : { name, test: configTestCommand };
       record.program = { ...record.program, title, ssh: this.#clientLogin, scripts, restart, service };
     }
     if (isOfProgram && record.program !== undefined) {
+      // `issued`: the certificates that the client got with a new key. `installed`: its files from a saved cluster.
       const { issued, installed } = listGrants(repair);
       record.program.issued = [...(record.program.issued ?? []), ...issued];
       record.program.installed ??= installed;
@@ -156,6 +160,7 @@ export class RepairLog {
       key: locate(key),
       ssh: [...ssh],
       isGuided,
+      // `clusters` is set only if a host runs several, and names the inspected one first.
       instance: cluster.evidence.clusters?.[0],
     };
   }

@@ -96,8 +96,8 @@ const ADD_NAME: Readonly<Record<Tool, string>> = {
   'easy-rsa': t`Reissue the certificate with --subject-alt-name=IP:ADDRESS,DNS:NAME, including {name}. The CA does not change.`,
 };
 
-/** Refusals without a reason; [] if another line names one. */
-const listRefusals = ({ source, lines }: Evidence): LogLine[] =>
+/** The "bad certificate" alerts of a pasted text (source `lines`); none if an x509 error names the reason. */
+const listBadCertificateAlerts = ({ source, lines }: Evidence): LogLine[] =>
   source !== 'lines' || lines.some(({ raw, isProse }) => isProse !== true && /\bx509: /.test(raw))
     ? []
     : lines.filter(({ raw }) => BAD_CERTIFICATE.test(raw));
@@ -134,20 +134,22 @@ const reportMissingUsage = (
 });
 
 function checkUsages(planned: readonly PlannedCertificate[], refused: readonly LogLine[]): Verdict[] {
-  // A rejection logged by the accepting side is about its server certificate; one by the dialing side, about its client
-  // certificate.
+  // An alert comes from the other end, so the refused certificate is that of the side that logs it: the acceptor's
+  // server certificate, or the dialer's client certificate.
   const asServer = refused.filter(({ side }) => side === 'acceptor');
   const asClient = refused.filter(({ side }) => side !== 'acceptor');
   const ofPeers = asClient.filter(({ port, message }) => port === 'peer' || OF_PEERS.test(message));
-  const others = asClient.filter((line) => !ofPeers.includes(line) && line.program !== 'etcdctl');
+  // The remaining alerts are taken for those of etcd's JSON gateway, which dials with the server certificate.
+  const ofGateway = asClient.filter((line) => !ofPeers.includes(line) && line.program !== 'etcdctl');
   const lacks = (used: PlannedCertificate | undefined, usage: string): used is PlannedCertificate =>
     used?.usages !== undefined && !used.usages.includes(usage);
   const [peer, server] = [findCertificateFor(planned, /peer|member/i), findCertificateFor(planned, /server/i)];
   if (ofPeers.length > 0 && lacks(peer, 'clientAuth'))
     return [reportMissingUsage('peer-without-client-auth', peer, 'client auth', asClient)];
-  if (others.length > 0 && lacks(server, 'clientAuth'))
-    return [reportMissingUsage('server-without-client-auth', server, 'client auth', others)];
+  if (ofGateway.length > 0 && lacks(server, 'clientAuth'))
+    return [reportMissingUsage('server-without-client-auth', server, 'client auth', ofGateway)];
   const [only, ...more] = planned.filter(({ usages }) => usages !== undefined);
+  // A missing "server auth" has no cause of its own: 'peer-without-client-auth' covers it.
   return asServer.length > 0 && more.length === 0 && lacks(only, 'serverAuth')
     ? [reportMissingUsage('peer-without-client-auth', only, 'server auth', asServer)]
     : [];
@@ -167,7 +169,9 @@ function listMemberHosts({ lines }: Evidence): string[] {
 
 function checkNames(planned: readonly PlannedCertificate[], evidence: Evidence): Verdict | [] {
   const certificatesWithNames = planned.filter((each) => each.names !== undefined && !isForClients(each));
-  const refused = listRefusals(evidence).filter(({ side, message }) => side === 'acceptor' || OF_PEERS.test(message));
+  const refused = listBadCertificateAlerts(evidence).filter(
+    ({ side, message }) => side === 'acceptor' || OF_PEERS.test(message),
+  );
   const timedOut = evidence.lines.filter(({ raw, program }) => program === 'etcdctl' && TIMED_OUT.test(raw));
   const hasReason = evidence.lines.some(({ error }) => /\b(?:x509|tls): |refused|no such host/.test(error));
   // etcdctl hides a wrong name behind a timeout, so timeouts count if no line has a better reason.
@@ -216,6 +220,6 @@ function checkNames(planned: readonly PlannedCertificate[], evidence: Evidence):
 export function checkPlannedCertificates(evidence: Evidence): Verdict | Verdict[] {
   const planned = listFacts(evidence.printed ?? [], 'planned').flatMap(({ fact }) => fact);
   if (planned.length === 0) return [];
-  const usages = checkUsages(planned, listRefusals(evidence));
+  const usages = checkUsages(planned, listBadCertificateAlerts(evidence));
   return usages.length > 0 ? usages : checkNames(planned, evidence);
 }

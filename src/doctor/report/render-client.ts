@@ -31,6 +31,8 @@ function reportVerdict(client: ClientSummary, { result, isServed }: Verdict): Re
   const passed = formatCount(listChecks(client, 'passed').length, 'check');
   // For an unknown program (`other`), the doctor has only guessed the names of the settings, so success is not certain.
   const mark = client.id === 'other' ? 'unknown' : 'ok';
+  // `isGuessed` also covers a library in source code. Such a client never gets the result `works`, so one request that
+  // succeeded (`isServed`) is enough here.
   if (isGuessed && isServed) return head(mark, t`These settings connect. Run your program to confirm that it works.`);
   if (result !== 'works') return head('unknown', t`${name}’s settings could not be fully checked.`);
   return head('ok', t`${name}’s settings work: ${passed} passed.`);
@@ -90,10 +92,13 @@ export function reportClientDetails(client: ClientSummary): ReportSection[][] {
     ],
     [
       head('note', t`Checks, in order`),
-      ...client.checks.map(({ title, state }) => ({
-        ...text(state === 'skipped' ? t`${title} (skipped)` : title, undefined, state === 'skipped'),
-        item: CHECK_MARKS[state],
-      })),
+      ...client.checks.map(({ title, state }) => {
+        const isQuiet = state === 'skipped';
+        return {
+          ...text(state === 'skipped' ? t`${title} (skipped)` : title, undefined, isQuiet),
+          item: CHECK_MARKS[state],
+        };
+      }),
     ],
   ];
 }

@@ -33,7 +33,7 @@ const EVERY_TWO_MINUTES = `OnCalendar=*:0/2
 # All hosts look at the same moment, and so agree on which of them writes.
 AccuracySec=1s`;
 
-export function renderTimerUnits({ unit, starters, folder }: HostTimer, starter: Starter): HostTimerFiles {
+export function renderTimerUnits({ unit, starters: unitPaths, folder }: HostTimer, starter: Starter): HostTimerFiles {
   const { header, script, delayReason } = starter;
   const service = `${header}
 [Unit]
@@ -47,6 +47,7 @@ ExecStart=${script}
 
 ${renderLimits(folder, starter.limits)}
 `;
+  // Only an hourly timer has a `delayReason`: why the hosts start at different times.
   const schedule = `${header}
 [Unit]
 Description=${starter.timerDescription}
@@ -59,8 +60,8 @@ WantedBy=timers.target
 `;
   return {
     files: [
-      { path: starters.service, text: service, mode: 0o644 },
-      { path: starters.timer, text: schedule, mode: 0o644 },
+      { path: unitPaths.service, text: service, mode: 0o644 },
+      { path: unitPaths.timer, text: schedule, mode: 0o644 },
     ],
     start: ['systemctl daemon-reload', `systemctl enable --now ${unit}.timer`],
   };

@@ -92,6 +92,7 @@ const detectSystemdPathRules = forEachMember((member, evidence) => {
   const { name, process, directives = [], needsReload, dataDir, files } = member;
   const filesToRead = Object.values(files).flatMap(({ path, exists }) => (exists && path.startsWith('/') ? path : []));
   const paths = [
+    // A member whose settings do not reach it has only etcd's default data directory, which is not the intended one.
     ...(dataDir === undefined || isWithoutSettings(member, evidence) ? [] : [{ path: dataDir.path, access: 'write' }]),
     ...unique(filesToRead).map((path) => ({ path, access: 'read' })),
   ];

@@ -19,9 +19,11 @@ import { INSPECT_POD } from '../remedies.ts';
 import type { Cause, Check, Remedy } from '../types.ts';
 import { citeEvent } from './shared.ts';
 
+/** etcd's own line about a signal that ends it, including Ctrl-C. */
 const STOP_SIGNAL = /received (?:terminated|interrupt) signal|received signal; shutting down/i;
 
-const STOP_MESSAGE = /received (?:terminated|hangup) signal|received signal; shutting down|^Stopp(?:ed|ing) /;
+/** A stop as etcd logs it, or as systemd does: "Stopping etcd.service". */
+const SERVICE_STOPPED = /received (?:terminated|hangup) signal|received signal; shutting down|^Stopp(?:ed|ing) /;
 /** apt, dpkg, dnf, yum, apk and snap on a package of etcd, and what restarts services after an upgrade of others. */
 const PACKAGE_UPGRADE = anyCaseOf([
   /\b(?:Setting up|Unpacking|Preparing to unpack|Installing|Upgrad(?:ed|ing)|Updated|Upgrade)\b:? {1,4}\S*etcd/,
@@ -36,7 +38,7 @@ const APT_OUTPUT = /^(?:Setting up|Unpacking|Preparing to unpack) /;
 
 /** A package manager restarts the service whose files it changes. */
 const detectPackageUpgrade: Check = inPastedText(({ lines }) => {
-  const isStopped = lines.some(({ message }) => STOP_MESSAGE.test(message));
+  const isStopped = lines.some(({ message }) => SERVICE_STOPPED.test(message));
   return citeEvent(
     isStopped
       ? lines.find(({ raw, isProse }) => PACKAGE_UPGRADE.test(raw) && (isProse !== true || APT_OUTPUT.test(raw)))
@@ -249,6 +251,7 @@ export const hostRestarted: Cause = {
   ],
   checks: [detectUnwantedStop, detectPackageUpgrade, detectNoStartAtBoot],
   ruledOutBy: [etcdIsRunning],
+  // This cause's rank among the suspects (1 is the likeliest) if the user mentions such an event.
   suggestedBy: { rebooted: 4, 'power-cut': 5 },
   leadsTo: ['member-down'],
   instructions: [

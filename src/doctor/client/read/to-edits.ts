@@ -5,13 +5,14 @@ import type { Edit } from '../../types.ts';
 import type { Source, Splice, TextRange } from './source.ts';
 import { getLineSpan, locate, slice } from './source.ts';
 
+/** A splice that replaces a range. The other kind adds lines below the one that contains the offset `after`. */
 type InlineSplice = Extract<Splice, TextRange>;
 
 /** The text around a value that stands alone on its line: indentation, the setting's name, and closing punctuation. */
 const BEFORE_VALUE = /^ {0,40}(?:- )?(?:[\w.-]{1,60}(?:[:=] ?| {1,20}))?["']?$/;
 const AFTER_VALUE = /^["']?[;\\ \r]{0,9}$/;
 
-/** Splices whose shown text overlaps become one edit. */
+/** Splices become one edit if the text that the user is shown overlaps: their `context`, or else their own range. */
 function groupOverlapping(splices: InlineSplice[]): (TextRange & { splices: InlineSplice[] })[] {
   const groups: ReturnType<typeof groupOverlapping> = [];
   for (const splice of splices.toSorted((a, b) => a.start - b.start || a.end - b.end)) {

@@ -10,7 +10,10 @@ LC_ALL=C; export LC_ALL
 @FIXED_PATH@
 cd @NOTIFY_FOLDER@ || exit 1
 . ./settings
-## `how` is "first" for a test, else empty. `me`, from the settings, is this host's member name.
+## host-files.ts writes the settings. `cluster` and `me` are the names of the cluster and of this host's member.
+## `members` has a word NAME=URL for each member, `folders` the data and WAL folders, and `faults` etcd's known bugs.
+## `ca`, `cert` and `key` are this member's client files. Each `say_*` is a text for messages, mostly a printf format.
+## `how` is "first" for a test, else empty.
 ## Files: `state` has the known problems, `unsent` the queued messages, and `last` the result that etcd-wizard reads.
 here=$PWD how=${1-} now=$(date +%s)
 # In memory: a full or broken disk must not keep the host from writing, and an SD card has only so many writes.
@@ -32,6 +35,7 @@ report() {
 ## fail TEXT: records a failed setup and exits, with status 1 only in a test.
 fail() { report unready "$1"; [ "$how" != first ]; exit; }
 
+## Defines `send FILE` and `check_login`, and `why`, which prints the reason after either has failed.
 . ./send-alerts.sh
 
 # finish: sends what waits, checks the login when that is due, and reports.
@@ -44,6 +48,7 @@ finish() {
     : >"$run/login"
     changed=yes
   done
+  ## `$run/login` is empty after a success. The login is checked daily, or every 30 minutes after a failure.
   # The file has the error of the last check. Mail servers ban clients that fail to log in too often.
   if [ -s "$run/login" ]; then minutes=30; else minutes=1440; fi
   if [ -z "$(find "$run/login" -mmin -$minutes 2>/dev/null)" ]; then
@@ -93,6 +98,7 @@ find_alarm() {
   elif has_health "$1" '&exclude=NOSPACE&exclude=CORRUPT' true; then echo CORRUPT
   else echo -; fi
 }
+## Prints `member NAME RANK HAS_LEADER VERSION PERCENT_OF_QUOTA STARTED ALARM EXPIRY`, for the last awk program below.
 # look NAME URL: a line about a member, as the judge below reads it.
 look() {
   dates=$(timeout 5 openssl s_client -connect "${2#*//}" -cert "$cert" -key "$key" </dev/null 2>/dev/null | openssl x509 -noout -dates 2>/dev/null)
@@ -120,6 +126,7 @@ look() {
 for member in $members; do look "${member%%=*}" "${member#*=}" >"$run/look.${member%%=*}" & done
 wait
 
+## Prints `own KIND NAME DETAIL` for each problem. Another job's file `last` begins with the line `STATE TIME TEXT`.
 # own: problems that only this host can see.
 own() {
   for folder in $folders; do
@@ -163,12 +170,14 @@ fi
 } | awk -v me="$me" -v cluster="$cluster" -v now="$now" '@EVALUATE_ALERTS@' >"$run/judged"
 grep '^state ' "$run/judged" >"$run/state"
 if grep -q -E '^(begin|over) ' "$run/judged"; then
+  ## `event` is `begin` or `over` for an alert about `name`, and `since` is when the problem began, in epoch seconds.
   grep -v '^state ' "$run/judged" | while read -r event kind name since detail; do
     ## For `works` and `stands` (no writes accepted), the remaining fields are just the list of responding members.
     case $event in
       works) printf "$say_works\n" "$kind${name:+ $name}${since:+ $since}${detail:+ $detail}"; continue ;;
       stands) printf "$say_stands\n" "${kind:--}${name:+ $name}${since:+ $since}${detail:+ $detail}"; continue ;;
     esac
+    ## The generated cases set `say` to the text for this kind of alert, and `next` to the command that it recommends.
     case $kind in
 @KIND_CASES@
       *) continue ;;

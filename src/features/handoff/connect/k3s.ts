@@ -15,6 +15,7 @@ export const k3s: Program = {
   script: fillScript(template, { DROP_IN, TOKEN_DROP_IN }),
   listSettings: (input) => [{ path: DROP_IN, content: withHeader(renderK3s({ ...input, format: 'config' }).content) }],
   effects: KUBERNETES_EFFECTS,
+  // The keys to read from a snapshot. `listStepsAfterRestore` gets them.
   data: { keys: new RegExp(`^${BOOTSTRAP}`) },
   // K3s reads its CA file only at startup, so it needs a restart during a CA rotation.
   caReader: {
@@ -30,6 +31,7 @@ export const k3s: Program = {
   planSecret: planToken,
   checkSecret: checkToken,
   listNextSteps(hosts) {
+    // A host `isNew` if it did not have this cluster's files before the run.
     const hostsToStart = hosts.filter((each) => each.isNew || !isRunning(each));
     if (hostsToStart.length === 0) return listPreparations(hosts);
     return [

@@ -20,7 +20,10 @@ export interface CopyResult {
   newest?: number;
 }
 
-/** @param content of the result file @returns undefined if there is none */
+/**
+ * @param content of the result file: `copies: STATE TIME TEXT`, then `copied: TIME NAME` if a copy is known
+ * @returns undefined if there is no result
+ */
 export function readCopyResult(content = ''): CopyResult | undefined {
   const [, state, seconds, text = ''] = /^copies: (ok|failed|unready|absent) (\d+) (.*?)[.: ]*$/m.exec(content) ?? [];
   if (state === undefined) return undefined;

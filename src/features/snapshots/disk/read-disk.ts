@@ -98,6 +98,7 @@ export async function openDisk(
   signal: AbortSignal,
 ): Promise<OpenDisk> {
   const { transport, profile, upload } = source;
+  // A certificate for etcd's user root that only the temporary etcd trusts, in case the data has authentication on.
   const rootCredentials = await createRootLogin();
   const path = await chooseCopyPath({ ...target, expectedBytes: 0 });
   const hash = createHash('sha256');
@@ -112,11 +113,13 @@ export async function openDisk(
   const isLocal = transport.kind === 'local';
   // Where the script may put its copy, in order of preference.
   const folders = ['/var/tmp', isLocal ? target.folder : posix.dirname(dataDir)];
+  const uploadKilobytes = upload ? String(Math.ceil(upload.bytes / 1024)) : '';
   const scriptRun = transport
     .exec(READ_DISK, {
-      args: [...args, upload ? String(Math.ceil(upload.bytes / 1024)) : '', ...folders],
+      args: [...args, uploadKilobytes, ...folders],
       async *input() {
         yield rootCredentials;
+        // After an upload, the script sends the snapshot without waiting for the line "send".
         if (upload) yield* upload.open();
         else if (await isWanted) yield Buffer.from('send\n');
       },
@@ -174,7 +177,7 @@ export async function openDisk(
         const logProblem = findLogProblem(lines);
         // Without the log, the script sends a bare database. Its SHA-256 at the end makes it a snapshot.
         if (logProblem !== undefined) await appendFile(path, hash.digest());
-        // The script prints `@hash …`, and the parser expects the line without the "@".
+        // `@hash …` has a checksum of the keys, to compare restored members with. The parser expects no "@".
         const hashes = lines.flatMap((line) => parseHash(line.slice(1)));
         const { bytes, checksum, ...content } = await inspectSnapshotFile(path);
         return { copy: { path, bytes, checksum }, content, hashes, logProblem };
