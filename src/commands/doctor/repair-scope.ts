@@ -15,7 +15,8 @@ import type { EndpointOptions } from './options.ts';
  */
 export function addFailingClient(evidence: Evidence, failing: FailingClient | undefined): RepairEvidence {
   if (failing === undefined) return evidence;
-  const member = evidence.members.find(({ host }) => host !== undefined && host === failing.host.host);
+  const { host: clientLogin } = failing.host;
+  const member = evidence.members.find(({ host: login }) => login !== undefined && login === clientLogin);
   return { ...evidence, failing: { ...failing, host: { ...failing.host, name: member?.name ?? failing.host.name } } };
 }
 
@@ -46,8 +47,8 @@ export function listFaults({ diagnosis, evidence }: EndpointsInspection): string
   const plannedFindings = diagnosis.findings.filter(({ fix }) => (fix.steps ?? fix.partOf) !== undefined);
   return [
     ...plannedFindings.flatMap(({ id, hosts }) => (hosts.length > 0 ? hosts.map((host) => `${id} ${host}`) : id)),
-    ...fixes.map(({ id, test, change, opened, probe }) =>
-      [id, test.account.name, Object.keys(change), opened, probe?.endpoint.url].join(' '),
+    ...fixes.map(({ id, test, change, opened: pathsWithNewAccess, probe }) =>
+      [id, test.account.name, Object.keys(change), pathsWithNewAccess, probe?.endpoint.url].join(' '),
     ),
     ...memberFaults.map(({ id, probe }) => `${id} ${probe.endpoint.url}`),
   ];

@@ -23,6 +23,7 @@ export async function readInstanceFiles(
 ): Promise<MemberEvidence['files']> {
   const files = listFiles(etcd);
   if (files.length === 0) return {};
+  // `roots` are the host's folders that show the container's own file system, such as /proc/PID/root.
   const { mounts = [], roots = [] } = etcd.container ?? {};
   const questions = [
     ...mounts.map(({ containerPath, hostPath }): HostQuestion => ['mount', containerPath, hostPath]),
@@ -58,7 +59,8 @@ function listTlsFiles({ instances, files }: Candidate): string[] {
 
 /**
  * Whether a cluster is only a remnant of the chosen one, such as the container that the member ran in before, or a
- * second unit for its data.
+ * second unit for its data. A "rival" claims a port or the data directory of another cluster on the host. An "idle"
+ * service is stopped, and is not started at boot.
  */
 const isLeftOver = ({ instances, isRival }: Candidate, chosen: Candidate): boolean =>
   instances.every((etcd) => (isRival && etcd.manager?.isIdle) || chosen.instances.some((own) => sharesData(own, etcd)));

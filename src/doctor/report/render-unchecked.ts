@@ -30,6 +30,7 @@ const describeSize = (verdict: Verdict): string[] =>
 export function describeOpenVerdict(verdict: Verdict, hasConnected: boolean): string {
   const { serving, failing } = verdict;
   const sentences: string[] = [];
+  // `unseen` are the members that could not be asked, and `logins` those whose host could not be read.
   const unseen = listUnseen(verdict, 'member');
   const logins = listUnseen(verdict, 'login');
   if (failing.length > 0) sentences.push(t`Requests to ${formatNames(failing)} fail.`);
@@ -37,7 +38,8 @@ export function describeOpenVerdict(verdict: Verdict, hasConnected: boolean): st
   if (isUnseen(verdict, 'read'))
     sentences.push(t`etcd responds, but requires a user login, so no read could be tested.`);
   if (logins.length > 0) sentences.push(t`The login to ${formatNames(logins)} failed.`);
-  sentences.push(...describeUnchecked(listUnseen(verdict, 'cluster')), ...describeSize(verdict));
+  const otherClustersOnHost = listUnseen(verdict, 'cluster');
+  sentences.push(...describeUnchecked(otherClustersOnHost), ...describeSize(verdict));
   if (serving.length > 0) sentences.push(t`Requests to ${formatNames(serving)} succeed.`);
   else if (failing.length === 0)
     sentences.push(
@@ -59,6 +61,7 @@ function listCaveats(input: ReportInput): string[] {
   );
   const names = uncheckedMembers.length > 0 ? uncheckedMembers.map(({ name }) => name) : unseen;
   const isObserved = (name: string) => [...verdict.serving, ...verdict.failing].includes(name);
+  // `otherMembers` are those without a working login. A request may still have shown whether they serve.
   const wereAllProbed = input.evidence.otherMembers !== undefined && names.length > 0 && names.every(isObserved);
   const [fact] = wereAllProbed
     ? [t`The settings and logs of ${formatNames(names)} were not read.`]
@@ -75,6 +78,7 @@ export function withUnchecked(input: ReportInput, build: (input: ReportInput) =>
   const loginOffer = loginCommand === undefined ? [] : [{ ...command(loginCommand), item: t`To check all members:` }];
   const rest = { ...input, next: next.filter((each) => each !== loginCommand) };
   const [caveat] = listCaveats(input);
+  // `build` does not print `above`, but counts it toward the length of the short answer.
   // Without a warning, the offer goes right below the report's heading.
   if (caveat === undefined) return build({ ...rest, above: loginOffer }).toSpliced(1, 0, ...loginOffer);
   const above = [head('warn', caveat), ...loginOffer, BLANK];

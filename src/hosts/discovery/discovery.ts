@@ -95,6 +95,7 @@ function parseSystemdService(
   ];
 }
 
+/** Parses the fields of an `rc` record: the service's name, its state, whether it is enabled, and its PID. */
 function parseOpenrcService(
   [name = '', state = '', , pid]: readonly string[],
   findText: Discovery['findText'],

@@ -17,8 +17,9 @@ is_api_down() {
   [ -n "$kubeconfig" ] && command -v kubectl >/dev/null || return
   ! kubectl --kubeconfig "$kubeconfig" --request-timeout 3s get --raw /readyz </dev/null >/dev/null 2>&1
 }
+## `out` stops the member: it takes the manifest out of the kubelet's folder, and waits until etcd has exited.
+## The manifest moves to `$waiting`. If a file is there already, that file stays and the active manifest is deleted.
 # A waiting manifest is newer than the active one.
-## Stops the member: takes its manifest out of the kubelet's folder, and waits until etcd has exited.
 out() {
   [ -e "$manifest" ] || return 0
   # The member of another tool has no waiting place yet.
@@ -37,6 +38,7 @@ out() {
 }
 ## Sends the signal $1 to the member's process.
 signal() { kill -s "$1" "$(member)" 2>/dev/null; }
+## Waits until etcd has exited. Fails at the timeout, or earlier at the deadline in its argument:
 # $1 seconds since the script began.
 has_ended_by() {
   while [ -n "$(member)" ]; do

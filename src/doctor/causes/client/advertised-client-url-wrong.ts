@@ -59,8 +59,9 @@ function isUnserved(
   const isListening = (address: string): boolean =>
     listening.some((each) => each.port === port && isReachableAt(each.host, address)) ||
     facts?.listeners.some((each) => String(each.port) === port && isReachableAt(each.address, address)) === true;
+  const usesHostNetwork = container?.network === undefined;
   return (
-    container?.network === undefined &&
+    usesHostNetwork &&
     targetAddresses.length > 0 &&
     targetAddresses.every((address) => !isLoopback(address) && addresses.includes(address) && !isListening(address))
   );
@@ -99,6 +100,7 @@ const detectWrongAdvertisedUrl = forEachMember((member, evidence) => {
   const wrongUrl =
     advertisesOnlyLocalUrls && !listensOnLoopbackOnly && !isOnOneMachine ? urls[0] : urls.find(isUnusable);
   if (wrongUrl === undefined) return undefined;
+  // The message quotes the source of the URLs: the member list, or without an entry there the setting.
   const from = listed === undefined && setting ? formatSetting(setting) : t`the member list has ${wrongUrl.url}`;
   return t`${member.name} advertises a URL that clients cannot use: ${from}${listenNote}.`;
 });
@@ -130,6 +132,7 @@ const detectAdvertisedContainerAddress = forEachMember((member, { members, dials
     const what = isLoopback(internalUrl.host) ? t`the container itself` : t`an address on the container’s own network`;
     return {
       text: t`${name} advertises ${internalUrl.url} (${formatSetting(setting)}). That is ${what}, which other hosts cannot reach.`,
+      // Overrides the cause's `fixedBy`: no replay is offered for this finding.
       isManual: true as const,
     };
   });
@@ -161,7 +164,10 @@ const detectListedWildcard: Check = ({ lines, printed = [] }) => {
   });
 };
 
-/** Addresses that a client logs or has in its settings, before it dials anything. */
+/**
+ * Addresses that a client logs or has in its settings, before it dials anything: `endpoints: ["http://etcd:2379"]`,
+ * or `"target":"etcd-endpoints://0xc0001/etcd:2379"` from etcd's Go client.
+ */
 const CONFIGURED_ENDPOINT = anyCaseOf([
   /\b(?:endpoints?|ETCD\w*|etcd[-_]?(?:servers?|hosts?|address\w*))["']?\s?[=:]\s?[[("'\\]*(?:https?:\/\/)?(?<host>[\w.-]+):\d{4,5}\b/,
   /"target":"\S*\/(?<target>[\w.-]+):\d{4,5}"/,
@@ -207,7 +213,7 @@ const detectDialledElsewhere: Check = inPastedText(({ lines }) => {
 /** The client fetched the member list and was sent to an address that only etcd's host can reach. */
 const detectHandedOutAddress: Check = inPastedText(({ lines }) => {
   const found = findUnusableAdvertisedUrl(lines);
-  // A client on etcd's own host is not affected.
+  // The list alone shows no fault, because a client on etcd's own host can use it. So the text must mention trouble.
   const hasTrouble = lines.some(({ raw }) => MENTIONS_TROUBLE.test(raw));
   if (found === undefined || !(found.hasFailed || hasTrouble)) return [];
   const { given, listed, hasFailed } = found;
@@ -250,6 +256,7 @@ export const advertisedClientUrlWrong: Cause = {
   title: t`A member advertises a URL that other hosts cannot use`,
   explanation: t`Clients that fetch the member list (etcdctl --cluster, Calico, Patroni, the v2 etcdctl) connect to the URLs in --advertise-client-urls, and members connect to each other’s peer URLs. With localhost, 0.0.0.0, a container network address (172.17.0.2) or http on a TLS port, the first call works and the next one fails.`,
   confusedWith: { 'http-to-tls-port': t`If the endpoint itself starts with http://, correct the endpoint.` },
+  // `blames` is the host at fault: `other` is the other end of the logged connection, and `nobody` means unknown.
   patterns: [
     {
       match: /failed to check the health of member \S{1,40} on http:.{0,300}malformed HTTP/,

@@ -59,6 +59,7 @@ export function openFiles(source: Source, pattern: string, { at, ifMissing, note
   if (!source.isFile) return [];
   const mounts = pattern.startsWith('/') ? source.launch?.container?.mounts : undefined;
   const onHost = (mounts && followMounts(mounts, pattern, 'inside')) ?? pattern;
+  // The files are unknown if the path still has a variable or template, or has a `*` in a folder's name.
   if (UNRESOLVED.test(pattern) || /\*.*\//.test(pattern)) {
     notes.push(unseen(at, t`${pattern} could not be read.`));
     return [];
