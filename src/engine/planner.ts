@@ -75,6 +75,7 @@ export async function createPlanner(
         profileName: options.profileName,
         command: getGivenCommand(options),
         ...gathered,
+        // The host of a member that leaves, which the profile no longer lists.
         retired: await inspectFormerHost(options, connected),
         unreachable: [...unreachable],
         state: controllerState,
@@ -141,6 +142,7 @@ async function completePlan(options: ConvergeOptions, source: CaSource, reading:
   const neededArchives = listNeededArchives(firstPlan);
   const { resolved, bootstrappedAt } = firstInput.state;
   const isUpgrade = firstPlan.findings.some(({ id }) => id === 'upgrade');
+  // Only for a cluster that has never been verified may a failed download suggest another release.
   const isSetup = bootstrappedAt === undefined && !isUpgrade;
   const archives =
     neededArchives.size > 0 ? await options.archives?.examine(neededArchives, resolved?.archives, isSetup) : undefined;
@@ -148,10 +150,11 @@ async function completePlan(options: ConvergeOptions, source: CaSource, reading:
   const input: PlanInput = { ...firstInput, archives, usesAuth };
   const planWithArchives = archives === undefined && usesAuth === undefined ? firstPlan : planWith(input);
   options.onPlanned?.(input);
-  const access = await planAccess(source, planWithArchives);
+  // The roles and logins that the CA lacks, which only Vault has.
+  const caAccess = await planAccess(source, planWithArchives);
   const planWithAccess = (authority?: PlanInput['authority']) =>
-    withAccess(planWith({ ...input, authority, withoutLogin: access?.withoutLogin }), access);
-  if (!needsAuthority(input, planWithArchives)) return access ? planWithAccess() : planWithArchives;
+    withAccess(planWith({ ...input, authority, withoutLogin: caAccess?.withoutLogin }), caAccess);
+  if (!needsAuthority(input, planWithArchives)) return caAccess ? planWithAccess() : planWithArchives;
   const authority = await source.inspect(listLeavesToSign(planWithArchives));
   if (authority.signs === 'now') return planWithAccess(authority);
   // This CA is external and signs later, so the plan needs the certificates that have come back so far.
@@ -190,6 +193,7 @@ async function readControllerState(options: ConvergeOptions): Promise<Controller
   const { state, journalKinds, dryRun } = options;
   const known = await state.read();
   if (dryRun) return { ...known, running: await findRunning(state.folder) };
+  // `isReportedByReplay`: a replay cannot make that operation's changes, so its plan still warns about it.
   const staysUnfinished = (each: UnfinishedOperation) =>
     getJournalKind(each, journalKinds).isReportedByReplay || !isFinishedBy(options, each);
   // A restore is over once its token is the cluster's, and it has no data directories left to exchange.

@@ -32,6 +32,7 @@ export function listRestartReasons(
   const changedNames = Object.keys({ ...wantedSettings, ...currentSettings }).filter(
     (name) => wantedSettings[name] !== currentSettings[name] && !overridden.has(name),
   );
+  // A manifest is also rewritten with its own text, to overwrite one that an interrupted run has staged.
   const changedFiles = textChanges.filter(({ before, content }) => content.kind !== 'text' || before !== content.text);
   return [
     ...runtime.listRestartReasons(view, {
@@ -62,8 +63,8 @@ export const changesDisksOnly = ({ before, content }: Pick<FileChange, 'before' 
   withoutDiskSettings(before) === withoutDiskSettings(content.text);
 
 /**
- * The variables whose change needs a restart: all of etcd's but ETCD_INITIAL_*, which it ignores once it has data. A
- * variable without the prefix ETCD_ belongs in the unit file, since a change of that file causes a restart, too.
+ * The variables whose change needs a restart: all of etcd's but ETCD_INITIAL_*, which it ignores once it has data.
+ * Other variables are not compared. Put those into the unit file, whose changes cause a restart by themselves.
  */
 function pickRestartSettings(variables: Readonly<Record<string, string>>): Record<string, string> {
   return Object.fromEntries(

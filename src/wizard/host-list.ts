@@ -32,10 +32,11 @@ export function changeHosts(
   });
   switch (action.type) {
     case 'addHosts': {
+      // `action.list` is a list that has been read already. Without one, the submitted text is the list.
       const { list = action.text } = action;
       // The path of a file that cannot be read stays in the field.
       if (typeof list !== 'string' && 'problem' in list) return { ...clearError(state), error: list.problem };
-      // Keeps what was typed while names were being resolved.
+      // `resolved` is set after a DNS lookup, during which the user may have gone on typing. That text is kept.
       const typedMeanwhile =
         action.resolved === undefined ? '' : getTypedSince(state.typed.hosts ?? '', action.typed ?? action.text);
       const proposal = findProposal(typeof list === 'string' ? readList(list) : list);
@@ -46,8 +47,11 @@ export function changeHosts(
           typed: { ...state.typed, hosts: typedMeanwhile },
           proposal: prepareReview(proposal, hosts),
         };
-      const { hosts: allHosts, failed, note } = parseHosts(list, hosts, action.resolved, !state.context.isPiped);
+      const marksUnnamed = !state.context.isPiped;
+      const { hosts: allHosts, failed, note } = parseHosts(list, hosts, action.resolved, marksUnnamed);
+      // A rejected entry from a file has an empty `line`, so it does not return to the field.
       const lines = [...failed.map((each) => each.line), typedMeanwhile].filter((each) => each !== '');
+      // The error describes only one rejected entry, and counts the others.
       const otherFailedCount = failed.filter(({ line }) => line !== '').length - 1;
       const more = otherFailedCount > 0 ? t` Left to fix after that: ${formatCount(otherFailedCount, 'host')}.` : '';
       const problem = describeFailures(failed);

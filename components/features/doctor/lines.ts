@@ -62,6 +62,7 @@ const getRole = (section: ReportSection): Role | undefined =>
 export function renderSections(sections: readonly ReportSection[], cells: number, commandCells = cells): Line[] {
   let previousLabel: string | undefined;
   return sections.flatMap((section): Line[] => {
+    // A repair is shown as an ordinary text that begins with "Fix:".
     const passage = section.kind === 'repair' ? fixText(section.text) : section;
     if (passage.kind === 'blank') return [BLANK];
     if (passage.kind === 'head') {
@@ -101,6 +102,7 @@ function renderBody(
       .split('\n')
       .flatMap((each) => foldCode(each, commandCells - 2))
       .map((each) => line(' ', span(each, 'accent')));
+  // A URL is never wrapped. If it is too wide, its search terms (`text`) are shown instead.
   if (passage.kind === 'link')
     return passage.url.length <= commandCells - indent - 2
       ? [renderForCopying(passage.url)]
@@ -150,6 +152,7 @@ function renderMatrix({ port, from, to, cells: grid }: Matrix, cells: number): L
       0,
     );
   if (neededCells > cells) return [line(' '.repeat(INDENT), dim(title)), ...renderFailedPairs(from, to, grid, cells)];
+  // `drop: 0` keeps a column however narrow the window is.
   const columns = [{ title: '', drop: 0 }, ...to.map((name) => ({ title: `→ ${name}`, drop: 0 }))];
   return [line(' '.repeat(INDENT), dim(title)), ...renderTable({ columns, rows, cells, indent: INDENT })];
 }
@@ -279,6 +282,7 @@ export function renderChange(before: DoctorReport, now: DoctorReport, cells: num
 /** Shows only what was resolved, for a screen that describes the remaining problem itself. */
 export function renderResolved(report: DoctorReport, before: DoctorReport | undefined, cells: number): Rows {
   const findings = before?.findings.filter(({ id }) => report.findings.every((each) => each.id !== id)) ?? [];
+  // The current findings are left out, or they would be listed as new.
   return renderContext({ ...report, findings: [] }, before && { ...before, findings }, cells);
 }
 

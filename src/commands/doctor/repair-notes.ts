@@ -28,6 +28,7 @@ import type { EndpointOptions } from './options.ts';
 const MAX_NAMED = 5;
 
 export function explainNoRepair({ findings }: Diagnosis): string {
+  // `noSteps` says why a finding has no automatic fix.
   const reason = findings.find(({ fix }) => fix.noSteps)?.fix.noSteps;
   return [t`No automatic fix is available.`, reason ?? []].flat().join(' ');
 }
@@ -69,11 +70,12 @@ export const explainIdentity = ({ facts, path }: IdentityQuestion, given: Endpoi
 export function describeLeftOver(repair: Repair, given: EndpointOptions): ReportSection[] {
   const { program, cluster } = repair;
   const { failing }: RepairEvidence = cluster.evidence;
-  // The client's own report has the edits that remain.
+  // If the repair has nothing to do for the client, the client's own report already lists the edits to make.
   if (program === undefined || failing === undefined || !hasWork(failing)) return [];
   const notes: ReportSection[] = program.obstacles.map((each) => text(cleanLine(each)));
   const identityQuestion = program.consents.find((each) => each.asked)?.asked;
   if (identityQuestion !== undefined) return explainIdentity(identityQuestion, given);
+  // `left` are the fixes that the user has to make, because the doctor cannot change those settings.
   if (program.left.length === 0) return notes;
   notes.push(...reportLeftFixes(listLeftFixes(repair)));
   const paths = program.consents.map(({ path }) => path).filter((path) => !cluster.mayReplace(path));
@@ -88,9 +90,9 @@ export function describeLeftOver(repair: Repair, given: EndpointOptions): Report
 /** The clients that need a restart or the new CA file. */
 export function describeClients(repair: Repair, { clients = [] }: EndpointsInspection): ReportSection[] {
   const { changes, cluster } = repair;
-  const isRenewal = ({ certificates }: Installation) => certificates.some((each) => !isValid(each, cluster.now));
+  const renewsInvalidCa = ({ certificates }: Installation) => certificates.some((each) => !isValid(each, cluster.now));
   const hasNewCa =
-    changesServerCa(changes, cluster) || changes.some(({ installations }) => installations.some(isRenewal));
+    changesServerCa(changes, cluster) || changes.some(({ installations }) => installations.some(renewsInvalidCa));
   // Clients are affected by their own files, and by a CA file (which has no `issuance`) that is new or that other
   // programs share with etcd.
   const isForClients = (each: Installation) =>

@@ -32,7 +32,8 @@ interface Target {
 /** Finds the directory that the last pasted restore command wrote to. */
 function findTarget(lines: readonly LogLine[]): Target | undefined {
   const command = findRestoreCommand(lines);
-  // Without --data-dir, a restore writes to NAME.etcd in the working directory.
+  // Without --data-dir, a restore writes to NAME.etcd in the working directory. A command that ends in a backslash may
+  // have the flag on its next line.
   const defaultPath = /\bsnapshot restore\b(?!.*(?:--data-dir|\\$|--help))/.test(command)
     ? `${/--name[= ]["']?([\w.-]+)/.exec(command)?.[1] ?? 'default'}.etcd`
     : undefined;
@@ -63,6 +64,7 @@ function buildRestoreRemedy(member: MemberEvidence | undefined): Remedy {
           ]),
       t`Then rename the old data directory (keep it), move the restored one into place and start etcd on all members.`,
     ],
+    // The command that shows how the host's service manager starts etcd.
     commands: [({ settings }) => settings],
   };
 }
@@ -81,6 +83,7 @@ const detectOtherFolder: Check = (evidence) => {
       target !== undefined &&
       new RegExp(`${target.replaceAll('.', '\\.')}(?![\\w-])`).test(raw),
   );
+  // The event 'complains': the user writes that something does not work.
   const hasComplaint = userContext.some(({ event }) => event === 'complains');
   const [path, ...otherDataDirs] = new Set(dataDirs);
   if (target === undefined || path === undefined || otherDataDirs.length > 0 || isTargetUsedElsewhere || !hasComplaint)

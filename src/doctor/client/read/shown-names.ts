@@ -24,7 +24,10 @@ import {
  */
 export const OTHER_SIDE = /\b(?:listen\w*|advertise\w*|bind|restapi|peer|serving)\b/;
 
-/** A line with one setting, which may be commented out (`mark`) and may lack its value. */
+/**
+ * A line with one setting, which may be commented out (`mark`) and may lack its value: `# ca_file: "/etc/ca.pem"`,
+ * `export ETCD_CERT=`, `#ETCD_KEY_FILE`.
+ */
 const SETTING =
   /^(?<before>[ \t]*)(?<mark>[#;]*)(?<after>[ \t]*)(?<keyword>export |- |Environment=)?(?<name>[A-Za-z][\w.-]{1,80})(?:(?<separator> ?[=:] ?)(?<value>"[^"]*"|'[^']*'|[^\s#]*))?(?:[ \t]+#.*)?[ \t]*$/;
 const VARIABLE = /^[A-Z][A-Z\d]*_[A-Z\d_]+$/;
@@ -85,25 +88,30 @@ function listShown(source: Source, endpoint: Literal) {
   const { indent, siblings } = listSiblings(source, rows, endpoint);
   return rows.flatMap((row) => {
     const { keyword = '', name = '', separator, value = '' } = SETTING.exec(row.text)?.groups ?? {};
-    const [mark = ''] = /^["']/.exec(value) ?? [];
-    const text = mark === '' ? value : value.slice(1, -1);
+    const [quoteMark = ''] = /^["']/.exec(value) ?? [];
+    const text = quoteMark === '' ? value : value.slice(1, -1);
     const role = findRole(name, text);
-    if (role === undefined || (!row.isComment && text !== '')) return [];
+    const isInUse = !row.isComment && text !== '';
+    if (role === undefined || isInUse) return [];
     const isVariable = VARIABLE.test(name) && !separator?.includes(':');
+    // A name without "=" or ":" counts only as a commented-out variable, such as "#ETCD_KEY_FILE".
     if (separator === undefined && !(isVariable && row.isComment)) return [];
     const isSibling = siblings.includes(row);
     const namesEtcd = /etcd/i.test(name);
-    // A unit passes on the variables of its environment file, wherever the endpoint is set.
-    const isPassed = namesEtcd && isVariable && keyword !== '- ' && /^[#;]* ?\w/.test(row.text);
-    if (!isPassed && !(isSibling && (namesEtcd || endpoint.scope.includes('etcd')))) return [];
+    // A unit passes on the variables of its environment file, wherever the endpoint is set. List items and indented
+    // lines are not from such a file.
+    const isEnvironmentFileLine = namesEtcd && isVariable && keyword !== '- ' && /^[#;]* ?\w/.test(row.text);
+    // Any other setting has to be in the endpoint's block, and its name or an enclosing block's has to say "etcd".
+    if (!isEnvironmentFileLine && !(isSibling && (namesEtcd || endpoint.scope.includes('etcd')))) return [];
     const lead = `${' '.repeat(isSibling ? indent : 0)}${keyword}${name}${separator?.replace(/:$/, ': ') ?? '='}`;
-    return { row, role, name, lead, mark };
+    return { row, role, name, lead, quoteMark };
   });
 }
 
 /**
  * Sets files under the names that the text shows. A comment stays, and the setting goes below it.
- * @returns undefined unless it shows exactly one name for each
+ * @param settings each file's role and path
+ * @returns undefined unless the text is a file, not pasted, and shows exactly one name for each role
  */
 export function addShownSettings(source: Source, endpoint: Literal, settings: SettingPair[]): Splice[] | undefined {
   const shown = source.isFile ? listShown(source, endpoint) : [];
@@ -114,8 +122,8 @@ export function addShownSettings(source: Source, endpoint: Literal, settings: Se
     if (chosen === undefined || candidates.some(({ name }) => name !== chosen.name)) return undefined;
     // The rules for quoting are not known either.
     if (!isPlainWord(path)) return undefined;
-    const { row, lead, mark } = chosen;
-    const text = `${lead}${mark}${path}${mark}`;
+    const { row, lead, quoteMark } = chosen;
+    const text = `${lead}${quoteMark}${path}${quoteMark}`;
     splices.push(row.isComment ? { after: row.start, text } : { start: row.start, end: row.end, text });
   }
   return splices;

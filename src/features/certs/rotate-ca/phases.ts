@@ -21,7 +21,7 @@ export interface RotationStep {
   rotation: Rotation;
   /** This run starts the phase; absent if it resumes an interrupted one. */
   begins?: true;
-  /** The record that this phase replaces; absent with the first phase. */
+  /** The stored rotation that this phase replaces. A first phase has one only if it abandons an unfinished rotation. */
   before?: Rotation;
   /** Keys of new CAs as they are stored, possibly encrypted; only with the first phase. */
   keys?: Partial<Record<Anchor, string>>;
@@ -54,6 +54,7 @@ export const createPhase = (
     headline,
     unchangedHeadline: headline,
     async open(state) {
+      // The run is planned as if the phase had begun. `beginPhase` saves it once the plan is accepted.
       if (step.begins) state.cas.next = step.rotation;
       return operation;
     },
@@ -87,9 +88,8 @@ export function getNextStep(rotation: Rotation, now: number, isGivenUp = false):
 }
 
 /**
- * Records on this computer that a phase begins.
- *
- * After a theft, no older key may be signed. Every `--stolen` run calls this function, which therefore archives the open CSRs.
+ * Records on this computer that a phase begins. It also archives the open CSRs after a theft, because it is the one
+ * function that every `--stolen` run calls.
  * @throws WizardError `state` if another run has begun or ended a phase since this one was planned
  */
 export async function beginPhase(
@@ -100,8 +100,8 @@ export async function beginPhase(
     throw new WizardError('state', t`Another run has since continued the CA rotation for ${profile.name}.`, {
       next: [t`Check its progress:`, `etcd-wizard certs list ${quote(profileName)}`],
     });
-  // The "probe" is a second client certificate, for members that refuse the main one. This removes one
-  // that an earlier, unrecorded rotation may have left.
+  // The "probe" is a second client certificate, for members that refuse the main one. An earlier rotation,
+  // unrecorded or abandoned, may have left one. Only a first phase that creates CAs has `keys`.
   if (before === undefined || keys) await state.clients.deleteProbe();
   // This phase replaces the client certificate, so the old one is kept for members that do not trust the new CA yet.
   const replacesClient = rotation.phase === 'certificates' || (rotation.atOnce && before?.phase !== 'certificates');

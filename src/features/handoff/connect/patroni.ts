@@ -31,7 +31,7 @@ const getScriptFile = ({ profile }: ProgramInput): string => `/usr/local/sbin/pa
 
 /**
  * The command that puts the etcd3 section into Patroni's configuration. The user runs it, because that file is the user's and
- * Patroni has no drop-in folder.
+ * Patroni has no drop-in folder. An instance's `on` is the host that it runs on, and `file` its configuration.
  */
 const formatSwitch = ({ on, file }: PatroniInstance, ...laterCommands: string[]): string =>
   formatAsRoot(on, quoteAll([getScriptFile(on.input), file]), ...laterCommands);
@@ -39,8 +39,8 @@ const formatSwitch = ({ on, file }: PatroniInstance, ...laterCommands: string[])
 const formatRestart = (each: PatroniInstance): string => formatSwitch(each, restartService(each.on, each.service));
 
 /** A running Patroni needs a restart if none of its endpoints is left, or if it has a password and no systemd to reload it. */
-const needsRestart = ({ on, isRunning, endpoints }: PatroniInstance): boolean =>
-  isRunning && (endpoints === 0 || (on.input.password !== undefined && on.facts.init !== 'systemd'));
+const needsRestart = ({ on, isRunning, endpoints: endpointCount }: PatroniInstance): boolean =>
+  isRunning && (endpointCount === 0 || (on.input.password !== undefined && on.facts.init !== 'systemd'));
 
 function formatUpdate(each: PatroniInstance): string {
   if (needsRestart(each)) return formatRestart(each);
@@ -48,7 +48,8 @@ function formatUpdate(each: PatroniInstance): string {
   return formatSwitch(each);
 }
 
-const isConnected = ({ isRunning, endpoints }: PatroniInstance): boolean => isRunning && endpoints > 0;
+const isConnected = ({ isRunning, endpoints: endpointCount }: PatroniInstance): boolean =>
+  isRunning && endpointCount > 0;
 
 /**
  * The commands for instances that already use this cluster, but not yet the wizard's files.
@@ -111,6 +112,7 @@ export const patroni: Program = {
     ];
   },
   listNextSteps(hosts) {
+    // The latest primary comes first, which is the order for starting. Updates go in reverse, replicas first.
     const instances = sortLatestFirst(listInstances(hosts));
     const unconnectedInstances = instances.filter((each) => !isConnected(each));
     const lines = hosts

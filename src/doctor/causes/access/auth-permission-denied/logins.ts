@@ -22,6 +22,10 @@ const VERSION = /\betcd\b[^\d\n]{0,24}(?<version>3\.\d{1,2}\.\d{1,3})\b/i;
 const FORMERLY_OPEN_REQUEST =
   /list of machines|\bmember[ _/]?list\b|\blist members|keep-?_?alive|refresh_lease|\balarm list\b|etcdctl .*--cluster\b/i;
 const WITH_USER = /--user[= ]|ETCDCTL_USER/;
+/**
+ * etcd's error for a request without a login. Some clients show only its status code, as Patroni does with
+ * "<InvalidArgument error: 'None', code: 3>".
+ */
 const NO_LOGIN_ERROR = anyCaseOf([
   'user name is empty',
   /InvalidArgument error: '(?:None|Request failed)?'/,
@@ -35,6 +39,7 @@ const requiresLogin = memoizeByLog((lines): boolean | undefined => {
   if (versions.length === 0) return undefined;
   return versions.some((version) => {
     const since = LOGIN_REQUIRED_SINCE[getMinorVersion(version)];
+    // Of the series that the table lacks, the newer ones always require a login, and the older ones never do.
     return since === undefined ? compareVersions(version, '3.7.0') >= 0 : compareVersions(version, since) >= 0;
   });
 });
@@ -130,9 +135,11 @@ const ISSUE_WITHOUT_COMMON_NAME =
 
 /** The gateway ignores the common name, because it forwards all requests with its own certificate. */
 export const detectCommonNameAtGateway: Check = ({ lines }) => {
-  const isRefused = lines.some(({ raw }) => /user name is empty|insufficient credentials|code:? ?40[13]/i.test(raw));
+  const hasLoginError = lines.some(({ raw }) =>
+    /user name is empty|insufficient credentials|code:? ?40[13]/i.test(raw),
+  );
   const refused = lines.filter(
-    ({ raw }) => COMMON_NAME_AT_GATEWAY.test(raw) || (isRefused && COMMON_NAME_IGNORED.test(raw)),
+    ({ raw }) => COMMON_NAME_AT_GATEWAY.test(raw) || (hasLoginError && COMMON_NAME_IGNORED.test(raw)),
   );
   const prefix = lines.flatMap(({ raw }) => PREFIX_SETTING.exec(raw)?.groups?.prefix ?? [])[0];
   if (refused.length === 0) return [];
@@ -215,8 +222,14 @@ export const REFUSED_LOGINS: readonly Pattern[] = [
     on: 'text',
     blames: 'nobody',
     when: (line, _match, lines) => {
-      const typed = lines.filter(({ raw }) => /\betcdctl\b.* [a-z]/.test(raw) && !/permission denied/.test(raw));
-      return !OWN_LOGIN.test(line.raw) && typed.length > 0 && typed.every(({ raw }) => ROOT_COMMAND.test(raw));
+      const etcdctlCommands = lines.filter(
+        ({ raw }) => /\betcdctl\b.* [a-z]/.test(raw) && !/permission denied/.test(raw),
+      );
+      return (
+        !OWN_LOGIN.test(line.raw) &&
+        etcdctlCommands.length > 0 &&
+        etcdctlCommands.every(({ raw }) => ROOT_COMMAND.test(raw))
+      );
     },
     title: t`This request requires the root role`,
     instructions: t`Managing snapshots, members, users and roles requires the root role; access to all keys is not enough. Log in as root, or grant this user the root role, which allows everything.`,
