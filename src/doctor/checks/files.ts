@@ -74,7 +74,9 @@ export function getFileState(member: MemberEvidence, role: FileRole): 'good' | '
   if (file === undefined) return 'not-examined';
   if (findProblem({ host: member.name, kind: KINDS[role], file }) !== undefined) return 'bad';
   const user = member.container?.user ?? member.notRunning?.user ?? 'root';
+  // `reader` is the account whose access to the files was tested.
   const isAccessKnown = user === 'root' || member.resources?.reader !== undefined;
+  // `form` is absent if the content was not read. A key is `unread` if its host has no openssl.
   return file.form === undefined || file.key?.unread || !isAccessKnown ? 'not-examined' : 'good';
 }
 
@@ -150,7 +152,10 @@ export function isReadByEtcd(evidence: Evidence, host: string, path: string | un
   return modifiedAt < startedAt && malformed.length > 0 && certificates.length >= malformed.length;
 }
 
-/** Problems on which Go and the doctor's parser may disagree. `isPresented` excludes the case of an encrypted key. */
+/**
+ * Problems on which Go and the doctor's parser may disagree, so they do not count for a file that `isPresented`. An
+ * encrypted key is also `key-not-parsable`, but always counts.
+ */
 const PARSER_DEPENDENT_PROBLEMS: readonly Observation['id'][] = ['certificate-malformed', 'key-not-parsable'];
 
 const PAIRS = [

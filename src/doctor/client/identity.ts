@@ -75,8 +75,8 @@ export function findDoubt(
   if (!isOfCluster) return 'foreign';
   if (!holdsKey(test)) return 'keyless';
   const { key } = test.files;
-  // A world-readable key still counts as proof if the client's files go into a home folder, or its account owns the
-  // key.
+  // `place` is where the client's new files go. A world-readable key still counts as proof if they go into the login's
+  // own home folder (`home`), which takes no root access, or if the account that gets them (`owner`) owns that key.
   if (isExposed(key) && test.place.home === undefined && key?.owner !== test.place.owner) return 'exposed';
   return isRevoked === undefined ? 'unchecked' : undefined;
 }
@@ -135,6 +135,7 @@ export function buildIdentityQuestion(test: ClientTest, identities: readonly Ide
   return {
     facts: [...new Set(facts.map(cleanLine))],
     question: cleanLine(t`Let ${client} connect as "${last.name}"?`),
+    // A client with neither a certificate nor a settings file has no path, so "-" stands for it.
     path: test.files.certificate?.path ?? test.file ?? '-',
   };
 }

@@ -25,7 +25,7 @@ interface Situation extends RescueDecision {
   intact: string[];
   /** Hosts whose data an interrupted rescue has replaced or moved aside. */
   changed: string[];
-  /** Missing hosts whose etcd does not answer this computer. */
+  /** The hosts in `gone` whose etcd does not answer this computer. */
   outOfReach: string[];
 }
 
@@ -48,6 +48,7 @@ export function createRefusal(rescue: Rescue, situation: Situation): WizardError
       : t`${formatList(members)} can still form a quorum, so no write needs to be lost.`;
   return new WizardError('preflight', what, {
     why: missingMembers.length > 0 ? t`etcd may be running on ${formatList(missingMembers)}.` : undefined,
+    // `--over` with the cluster's name confirms a rescue although most members may still have their data.
     next: [...repair, t`If their data is damaged:`, formatCommand(rescue, gone, { over: name })],
   });
 }
@@ -80,7 +81,8 @@ function listRepairSteps(rescue: Rescue, situation: Situation): string[] {
 
 /** Also enables the service, which an interrupted rescue may have disabled. */
 function listStartCommands(runtime: Runtime, layout: Layout): string[] {
-  const start = runtime.listStartCommands(layout, false);
+  const isRunning = false;
+  const start = runtime.listStartCommands(layout, isRunning);
   // A static pod (`hasAgent`) has no service of its own.
   if (runtime.hasAgent || layout.serviceName === undefined) return start;
   return [runtime.init.enable(layout.serviceName), ...start];

@@ -62,8 +62,10 @@ function placeFile(
   path: string,
   base: Rules['base'],
 ): Pick<ClientFile, 'path' | 'isInContainer'> {
+  // `source.part` is the file being read. Unless it comes first, it is a further one, such as an included file.
   const isFurtherFile = source.part.start > 0;
   if (container === undefined) return { path: base && isFurtherFile ? joinPath(getFolder(source), path) : path };
+  // The last argument of `followMounts` is the side that the path is on, not the one that it is mapped to.
   const configInContainer = base && followMounts(container.mounts, source.part.path ?? '', 'host');
   const inside = joinPath(configInContainer ? `${configInContainer}/..` : (container.folder ?? ''), path);
   const onHost = followMounts(container.mounts, inside, 'inside');
@@ -80,17 +82,18 @@ function readFiles(
 ): Pick<ClientConfig, 'ca' | 'certificate' | 'key' | 'unread'> {
   const files: ReturnType<typeof readFiles> = {};
   for (const role of FILE_ROLES) {
-    const named = findField(section, settings[role]);
-    const field = named ?? findField(section, settings[`${role}Data`]);
+    const pathField = findField(section, settings[role]);
+    // `caData` and the like are the settings that hold the content itself instead of a path.
+    const field = pathField ?? findField(section, settings[`${role}Data`]);
     const value = field?.values[0];
     if (field === undefined) continue;
     if (
-      named === undefined ||
+      pathField === undefined ||
       value === undefined ||
       isInline(value.text) ||
       UNRESOLVED.test(joinPath(section.folder ?? '', value.text))
     ) {
-      const shown = named && value && !isInline(value.text) ? value.text : '';
+      const shown = pathField && value && !isInline(value.text) ? value.text : '';
       files.unread = [...(files.unread ?? []), { role, setting: toSetting(source, field, value, shown) }];
       continue;
     }
@@ -149,6 +152,7 @@ const isFileSet = (files: Files, role: (typeof FILE_ROLES)[number]): boolean =>
 function createSchemeRule(section: Section, rules: Rules, files: Files): ConnectionSettings['getScheme'] {
   return (scheme, added = {}) => {
     const hasFiles = FILE_ROLES.some((role) => isFileSet(files, role) || added[role]);
+    // A setting that asks for plain text (`plain`) turns TLS on when it is false.
     const hasTlsSettings = hasFiles || isFalse(findText(section, rules.settings.plain));
     const hasCa = isFileSet(files, 'ca') || added.ca !== undefined;
     const usesTls = rules.usesTls?.({ scheme, hasCa, hasTlsSettings }) ?? scheme === 'https';
@@ -181,6 +185,7 @@ function listTargets(
   const schemeText = findText(section, settings.scheme) ?? '';
   const schemeSetting = /^https?$/i.exec(schemeText)?.[0].toLowerCase() as Scheme | undefined;
   const portSetting = Number(PORT.exec(findText(section, settings.port) ?? '')?.[0]) || undefined;
+  // `sharesScheme`: the first address decides whether all of them use TLS.
   const decidingAddress = rules.sharesScheme && rules.api === 'grpc' ? addresses[0] : undefined;
   return addresses.map((address) => {
     const scheme = getScheme((decidingAddress ?? address).scheme ?? schemeSetting);
@@ -197,11 +202,13 @@ function listTargets(
 /** Which targets the doctor can test from the host. That is not all of them if the program's container has its own network. */
 function readNetwork({ source, section, targets }: ConnectionSettings) {
   const { container } = section;
-  // A pasted manifest may be an excerpt without its network settings, whereas a command is complete.
+  // A pasted text (`knownOnly`) may be an excerpt without its network settings, whereas a file or a typed command is
+  // complete. Outside a file, only a command that creates the container gives it `networks`.
   const isIsolated = container?.hasOwnNetwork && (source.isFile || (container.networks && !source.knownOnly));
   const neighbors = isIsolated && container.networks ? listContainerAddresses(source, container.networks) : undefined;
   const isUnresolved = (host: string) =>
     source.isFile && isIsolated && SERVICE_NAME.test(host) && !neighbors?.has(host);
+  // `obstacle` is a reason why nothing of this connection can be checked.
   const reachable = targets.filter(({ address }) => !section.obstacle && !isUnresolved(address.host));
   const dialsNeighbor = reachable.some(({ address }) => neighbors?.has(address.host));
   const notes = targets

@@ -37,6 +37,7 @@ export const KUBERNETES: Client[] = [
     paths: ['/etc/kubernetes/manifests/kube-apiserver.yaml', '/etc/systemd/system/kube-apiserver.service'],
     marker: /^[ \t]*- +["']?--etcd-servers/m,
     formats: [
+      // A format's first argument is a quick test of the whole text. `word` then selects the commands that have it.
       commandLines(/--etcd-servers/, { word: /^--etcd-servers(?:=|$)/ }),
       // The second format finds the command if --etcd-servers is missing or misspelled.
       (source) =>
@@ -68,6 +69,8 @@ export const KUBERNETES: Client[] = [
     formats: [
       yamlMaps(
         /\bexternal"?:/,
+        // An object accepts the map and overrides its section's fields. Here the paths stay the host's, even inside a
+        // ConfigMap, whose paths would otherwise count as a container's.
         (map) => map.key === 'etcd' && has(map, 'external.endpoints') && { container: undefined },
       ),
     ],
@@ -115,6 +118,7 @@ export const KUBERNETES: Client[] = [
     needsScheme: true,
     needsPort: true,
     ...GO,
+    // Each setting can be a flag, a key in the configuration file, or a variable.
     settings: spell({ urls: ['endpoint'], ca: ['cafile'], certificate: ['certfile'], key: ['keyfile'] }, (name) => [
       `--datastore-${name}`,
       `datastore-${name}`,

@@ -58,6 +58,7 @@ export async function readClientFiles(
     }
   }
   const config = { ...client.config, unread };
+  // Drops the files that have just turned out to be unread, and the key of an unread certificate.
   for (const role of FILE_ROLES) if (listSettings(config, role).length === 0) delete files[role];
   return { config, files, gaps };
 }
@@ -77,6 +78,8 @@ function assessAccess(
   const isCertain = isAccessKnown(account, setting, file);
   if (!file.exists) return 'known';
   if (isCertain && file.denied !== undefined) return 'known';
+  // `denied` is about the tested account, and `unreadable` about the doctor. With `damage`, the fault is known
+  // without the content, as for a folder in place of the file.
   if (file.unreadable !== undefined && file.damage === undefined) {
     // If the program runs as the login, it cannot read the file either.
     return isCertain && account.name === host.login ? 'known' : 'doctor-cannot-read';
@@ -91,7 +94,8 @@ function isAccessKnown({ name, basis }: Client['account'], setting: ClientFile, 
   // Signs of a container: a numeric user, or an absolute path in the settings that is another path on the host.
   const isInContainer = /^\d+$/.test(name) || (setting.value.startsWith('/') && setting.value !== setting.path);
   if (!isInContainer) return true;
-  // The image may choose the user and its groups, and a mount bypasses the folders above it.
+  // The image may choose the user and its groups, and a mount bypasses the folders above it. So a denial is certain
+  // only for an account that the settings, unit or process name, and only if no group or folder decides it.
   const isGroupReadable = ((file.mode ?? 0) & 0o040) !== 0;
   return basis === 'named' && !isGroupReadable && !isBlockedAtFolder(file);
 }
@@ -130,6 +134,7 @@ async function locateFiles(host: ClientHost, client: Client): Promise<ClientTest
   // Notes whether a folder that denies access holds only the client's files, so that opening it exposes nothing else.
   for (const file of Object.values(files).filter(isBlockedAtFolder)) {
     const entries = await host.listFolder(file.blockedAt?.path ?? '');
+    // The listing of a remote folder ends with an empty entry.
     file.isInOwnFolder = entries.includes(file.path) && entries.every((each) => each === '' || paths.includes(each));
   }
   return files;

@@ -22,9 +22,11 @@ const NAMES = toWords(`new host hosts port protocol ca_cert cert_cert cert_key E
 
 /** The text with each string replaced by `MASK` and each comment by spaces, so that the offsets stay the same. */
 function maskCode(source: Source, isPython: boolean): string {
+  // Outside Python, "//" after a colon is part of a URL, and "#name(" or "#name =" is a private member of a class.
   const comment = isPython ? /#.*/ : /(?<!:)\/\/.*|(?<!\S)#(?!\w+ ?[(=]).*/;
   const pattern = new RegExp(`${STRINGS_AND_COMMENTS.source}|${comment.source}`, 'g');
   const masked = getOwnText(source).replace(pattern, (text) => text.replace(/./g, /^[#/]/.test(text) ? ' ' : MASK));
+  // `source.part` is the file being read. Offsets also count the files before it in the source's text.
   return ' '.repeat(source.part.start) + masked;
 }
 
@@ -39,6 +41,7 @@ function listOpenBrackets(code: string): number[] {
 }
 
 function checkNames(source: Source, code: string, isPython: boolean): Note[] {
+  // The first fitting name wins, so "hots" means `host` in Python, and `hosts` elsewhere.
   const names = isPython ? NAMES : ['hosts', ...NAMES];
   const words = [...code.matchAll(/\w+/g)];
   const counts = new Map<string, number>();
@@ -49,6 +52,7 @@ function checkNames(source: Source, code: string, isPython: boolean): Note[] {
     const end = start + name.length;
     // The word has to stand where the meant name would: `new` before a class, any other before "=", ":" or "(".
     const isUsed = (meant === 'new' ? /^ [A-Z]/ : /^ ?[=:(]/).test(code.slice(end, end + 2));
+    // A word that lacks only the last letter, such as "endpoint", is not reported.
     return meant && isUsed && !meant.startsWith(name) ? rename(source, { name, start, end }, meant) : [];
   });
 }
@@ -56,11 +60,13 @@ function checkNames(source: Source, code: string, isPython: boolean): Note[] {
 /** Blocks of TLS settings that are written in place, with the names that belong inside and outside. */
 const BLOCKS = [
   {
+    // Node's etcd3: `credentials: { rootCertificate: … }`
     start: /\bcredentials: *(?=\{)/g,
     inside: /\b(?:rootCertificate|certChain|privateKey)(?=:)/g,
     outside: /\bhosts(?=:)/g,
   },
   {
+    // Java's jetcd: `.sslContext(builder -> builder.trustManager(…))`
     start: /\.sslContext(?=\(\w+ ->)/g,
     inside: /(?<=\) *\n *\.)(?:trust|key)Manager\b/g,
     outside: /(?<=\n *\.)(?:endpoints|user|password|authority|waitForReady)\b/g,
@@ -119,7 +125,8 @@ function checkLine(
   const line = getLineSpan(source, field.start);
   const row = code.slice(line.start, line.end);
   if (row.trim() === '') return [];
-  // Complete strings are masked, so a quotation mark that is left has no partner.
+  // Complete strings are masked, so a quotation mark that is left has no partner. The note gets no automatic edit
+  // (`splices`), which would remove the mark.
   const quote = row.search(/["']/);
   if (quote >= 0) return [{ ...unmatchedQuote(source, line.start + quote), splices: undefined }];
   const stray = isData ? -1 : row.search(STRAY_STRING);
