@@ -77,6 +77,7 @@ export async function inspectHost(
   // `ask` skips the report, because the script runs again below.
   const elevation = canAskPassword ? 'ask' : 'auto';
   const mode = transport.privilege === 'none' ? 'plain' : elevation;
+  // Node's slow TLS setup is done while the host runs the script.
   prepareTls();
   const firstResult = await transport.exec(FACTS_AS_ROOT_SCRIPT, {
     ...options,
@@ -112,6 +113,7 @@ export async function inspectHost(
     // A file changed while the host read all files in one piece. The second attempt reads them one by one.
     if (records === undefined) return inspectHost(transport, { ...asked, separately: true }, { signal });
     const facts = parseFacts(records, { ...context, hostNow: at });
+    // The address from which this computer connects is needed only for advice on firewall rules.
     if (facts.firewall) facts.sshClient = /^@etcd-wizard-client ([\da-f.:]+)$/m.exec(text)?.[1];
     transport.init = facts.init;
     return { facts, records };

@@ -40,9 +40,10 @@ export function useLogins(
   // biome-ignore lint/correctness/useExhaustiveDependencies: runs when the last probe has ended
   useEffect(() => {
     if (isConnecting) return;
-    const { consent } = prompts;
+    // The user gives this consent while typing a password. It lasts until the end of this round of logins.
+    const maySharePassword = prompts.consent?.isForAll;
     const haveSomeFailed = failed.length > 0 && failed.length < hosts.length;
-    if (isWaiting && !hasRetried && consent?.isForAll && haveSomeFailed) {
+    if (isWaiting && !hasRetried && maySharePassword && haveSomeFailed) {
       setRetried(true);
       retry();
       return;

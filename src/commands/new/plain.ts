@@ -63,6 +63,7 @@ export async function runPlainWizard(
       return toTexts(renderCheck(lines, prompter.cells, Number.POSITIVE_INFINITY));
     },
   };
+  // A guided wizard asks only about hosts, topology and CA. The user can change the other answers in the review.
   const guidedOptions: PlainWizardOptions = { ...options, context: { ...options.context, isGuided: true } };
   const answers = await askWizardQuestions(prompter, io.interactive ? guidedOptions : adaptToPipe(options));
   if (answers === undefined) return EXIT.ok;

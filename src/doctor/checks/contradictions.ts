@@ -28,9 +28,9 @@ const findFile = (later: readonly Printed[], path: string | undefined): PrintedF
     .findLast((file) => file.path === path);
 
 const ruleOutByFile =
-  (key: 'file' | 'path', isFine: (file: PrintedFile) => boolean, describe: (path: string) => string): Exclusion =>
+  (valueName: 'file' | 'path', isFine: (file: PrintedFile) => boolean, describe: (path: string) => string): Exclusion =>
   (later, { values }) => {
-    const file = findFile(later, values?.[key]);
+    const file = findFile(later, values?.[valueName]);
     return file?.exists && isFine(file) ? describe(file.path) : undefined;
   };
 
@@ -109,6 +109,7 @@ function findPresented(
   evidence: Evidence,
 ): string | undefined {
   const { side, port = 'client', error } = line;
+  // A "remote error" means that the other end refused this member's certificate, so it is not about a client's.
   const isOfClient = side === 'acceptor' && port === 'client' && !error.startsWith('remote error');
   if (side === undefined || (isOfClient && !isOfGateway(suspect, line, later, evidence))) return undefined;
   const subject = nameSubject(suspect, line, evidence);
@@ -261,6 +262,7 @@ export const clusterIsHealthy: Exclusion = (later, { lines = [] }, evidence) => 
     program === 'etcdctl' || (program === 'etcd' && !(side === 'dialler' && port === 'peer' && remote !== undefined));
   const health = listHealth(later, evidence);
   const coversCluster = listFacts(later, 'health').some(({ command }) => /--cluster\b/.test(command));
+  // Without a member list, only the output of --cluster is known to include every member.
   const requiredAnswers =
     listFacts(later, 'memberList').at(-1)?.fact.length ?? (coversCluster ? 1 : Number.POSITIVE_INFINITY);
   return lines.every(isClearedByHealth) &&
@@ -329,7 +331,7 @@ export const etcdIsRunning: Exclusion = (later, ...about) => {
     : memberIsHealthy(later, ...about);
 };
 
-/** Only for errors that end etcd. A running etcd warns about files and connections, and continues. */
+/** Only for errors that end etcd. A running etcd warns about files and connections (`side` is set), and continues. */
 export const endedEtcdIsRunning: Exclusion = (later, suspect, evidence) =>
   suspect.lines?.every(({ side, level = '' }) => side === undefined && /error|fatal/.test(level))
     ? etcdIsRunning(later, suspect, evidence)

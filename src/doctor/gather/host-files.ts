@@ -55,6 +55,7 @@ export class FileReport {
 }
 
 function readMetadata(report: FileReport, path: string) {
+  // The skipped field is the kind of path that the script was asked about, such as `folder`.
   const [, stat = '', realPath = path] = report.all('stat', path)[0] ?? [];
   // `stat` starts with the octal mode, the owner and the group. Its fifth word is "MODIFIED:CHANGED", in seconds.
   const [mode = '', owner, group, , times = ''] = stat.split(' ');
@@ -129,6 +130,7 @@ const UNREAD_CONTENT: Readonly<Record<string, Partial<FileEvidence>>> = {
 /** Hosts send only the public half of a key. */
 export const buildKeyFile = (report: FileReport, path: string): FileEvidence =>
   buildFile(report, path, (base, kind = 'none') => {
+    // A label names a PEM block, such as "EC PRIVATE KEY".
     const blocks = report.all('label', path).map(([label = '']) => label);
     if (blocks.length === 0) return { ...base, ...UNREAD_CONTENT[kind] };
     const isKey = (label: string) => /(^| )PRIVATE KEY$/.test(label);
@@ -178,9 +180,12 @@ function detectAlgorithm(spki: Buffer): string | undefined {
 export function buildDataDir(report: FileReport, path: string): NonNullable<MemberEvidence['dataDir']> {
   const { mode, owner, denied } = readMetadata(report, path);
   // `room`: the file system's space. `alien`: a file of another owner. `writer`: the account and etcd version that
-  // wrote the data. `space`: the database's size, and when the data was created.
-  const [blocks = '', fsType] = report.all('room', path)[0] ?? [];
-  const [blockSize = 0, freeBlocks = Number.NaN, totalInodes = 0, freeFiles] = blocks.split(' ').map(Number);
+  // wrote the data. `space`: the database's size, and when the data was created. `otherdatabase`: the running
+  // etcd has another database open than this one.
+  const [blockAndInodeCounts = '', fsType] = report.all('room', path)[0] ?? [];
+  const [blockSize = 0, freeBlocks = Number.NaN, totalInodes = 0, freeFiles] = blockAndInodeCounts
+    .split(' ')
+    .map(Number);
   const [alien, alienOwner = ''] = report.all('alien', path)[0] ?? [];
   const [user, version] = report.all('writer', path)[0] ?? [];
   const [databaseBytes, created] = report.all('space', path)[0] ?? [];

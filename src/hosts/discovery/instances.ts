@@ -64,7 +64,8 @@ export function chooseEtcd(
 
 /**
  * True if name, addresses and ports all differ from the target. A container, or the only etcd of a host, may be reached
- * through a published or forwarded port.
+ * through a published or forwarded port. Without URLs to compare, an instance may be the target. A package's unused
+ * default service is told apart before the comparison, because its default name and ports could match by chance.
  */
 function isOtherMember(etcd: EtcdInstance, wanted: MemberTarget, isOnlyInstance: boolean): boolean {
   const { process, manager, effective } = etcd;
@@ -210,9 +211,9 @@ const createConfigReader =
   (name) => {
     const absolutePath = resolvePath(name, manager, process);
     // The file of a containerized etcd is recorded under its process ID, or under its container's ID if it is stopped.
-    const inside = process ? process.container && process.pid : manager?.kind === 'container' && manager.name;
+    const pidOrContainerId = process ? process.container && process.pid : manager?.kind === 'container' && manager.name;
     const { path } = toHostPath(absolutePath, manager?.launch.mounts);
-    const file = discovery.findText(absolutePath, inside || undefined) ?? discovery.findText(path);
+    const file = discovery.findText(absolutePath, pidOrContainerId || undefined) ?? discovery.findText(path);
     return file && { ...file, path };
   };
 

@@ -9,6 +9,7 @@ printf '\n@etcd-wizard-clock %s\n' "$(date +%s%N)"
 printf '@etcd-wizard-client %s\n' "${SSH_CONNECTION%% *}"
 boot=$2 elevated_boot=$3
 . ./accounts.sh
+## accounts.sh sets `real_uid` and `account` without starting a process. `id` has the format of the id command.
 if read_uids /proc/self && find_account "$real_uid"; then id="uid=$real_uid($account)"; else id=$(LC_ALL=C id); fi
 # look HOW COMMAND...: runs FACTS_SCRIPT under that command. Its report leaves in one piece, since every line would be an SSH packet.
 look() {
@@ -38,6 +39,7 @@ if [ "$1" != plain ]; then
 fi 2>/dev/null
 if [ "$1 $how" = 'ask sudo-password' ]; then
   # Root's report follows, and would replace this one.
+  ## So this report is empty: it has only the start marker and the closing `end` record.
   printf '\n@etcd-wizard-look %s %s\n@etcd-wizard-facts\nend\t\n' "$how" "$id"
   exit 42
 fi

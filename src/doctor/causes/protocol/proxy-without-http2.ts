@@ -167,6 +167,7 @@ export const proxyWithoutHttp2: Cause = {
         /received (?:the )?unexpected content-type "?text\/html/,
         // Without an HTTP status before it, this comes from a member that is stopping.
         /\); malformed header: missing HTTP content-type/,
+        // 48545450 is "HTTP" in hexadecimal: the start of an HTTP/1 response.
         /Hex dump for first \d bytes: 48545450|Trying to connect an http1\.x server/,
         'transport: missing content-type',
         /http2: server sent GOAWAY.{0,80}HTTP_1_1_REQUIRED/,

@@ -51,7 +51,7 @@ const NO_SWITCHES = /^$/;
 const dropsVariables = (wrappers: Word[]): boolean =>
   wrappers.some(({ text }) => text === 'sudo') && !wrappers.some(({ text }) => /^(?:-E|--preserve-env)/.test(text));
 
-/** A list of flags without a program, as in the value of a variable. */
+/** A list of flags without a program, as in the value of a variable. `isItem` marks an item of a YAML list. */
 const isFlagList = ({ words: [first] }: ShellCommand) => first?.text.startsWith('--') && !first.isItem;
 
 /** A variable among the arguments whose value is not known, and whose name suggests that it holds flags. */
@@ -84,6 +84,7 @@ function toSection(source: Source, command: ShellCommand, program: Program): Sec
   const anchor = command.words[index];
   if (anchor === undefined) return undefined;
   const isFlag = anchor.text.startsWith('-');
+  // `echo etcdctl` only names the program, but `echo $(etcdctl …)`, a substitution, runs it.
   const isMentioned = command.nesting !== 'substitution' && MENTION.test(command.statement?.words.join(' ') ?? '');
   if (source.isFile && !isFlag && isMentioned) return undefined;
   const wordsBefore = command.words.slice(0, index);
@@ -91,13 +92,15 @@ function toSection(source: Source, command: ShellCommand, program: Program): Sec
   const isEnvironmentDropped = dropsVariables(wordsBefore);
 
   const inheritedVariables: Field[] = [];
+  // A container has variables of its own, which sudo does not drop.
   if (program.prefix !== undefined && (!isEnvironmentDropped || usesContainer(wordsBefore))) {
     // Only a command that is typed in the user's shell gets that shell's variables.
     const hasOwnEnvironment = isFlag || command.container || source.launch || readUnit(source);
     if (!hasOwnEnvironment) inheritedVariables.push(...readEnvironment(source, program.prefix));
     inheritedVariables.push(...command.variables);
   }
-  // Flags are often spread over several variables, so all such lists are read together.
+  // Flags are often spread over several variables, so all such lists are read together. Only the flag that
+  // identifies the program is not taken from the other lists.
   const flagLists = isFlag && isFlagList(command) ? readCommands(source).commands.filter(isFlagList).slice(0, 50) : [];
   const unknown = findUnknownFlags(words);
   // The TLS settings may be in a file that the script sources and that the doctor has not read.
@@ -182,6 +185,7 @@ export const variables =
       const fields = each.variables.filter(isOwn);
       const last = fields.at(-1);
       if (last === undefined) return [];
+      // A container of a manifest (`node`) has its own way to add variables, unless they are written as NAME=value.
       const add: Section['add'] =
         ('node' in each && each.addVariables) || ((settings) => addVariables(source, last, settings));
       return refine({ start: last.start, style: 'variable', fields, add, launch: each }, [], source) ?? [];

@@ -128,6 +128,7 @@ function markAlternatives(source: Source, candidates: Candidate[]): void {
   for (const { config, connection } of candidates.filter(isUsable)) {
     if (connection.section.style === 'key') continue;
     const command = findCommand(source, connection.section);
+    // An optional statement may not run, or is expected to fail at times. A stored command is in a variable or alias.
     if (!command?.statement?.isOptional && command?.nesting !== 'stored') continue;
     const note = unclear(
       connection.section.start,
@@ -155,7 +156,10 @@ function combine(source: Source, candidates: Candidate[]): ClientConfig[] {
   ];
 }
 
-/** The faults of a program's file in which no connection was found. */
+/**
+ * The faults of a program's file in which no connection was found. The default endpoint is dropped, so that the empty
+ * section gets no address.
+ */
 function readFaults(source: Source, { defaultEndpoint: _, ...client }: Client): ClientConfig[] {
   const section: Section = { start: source.part.start, style: 'key', fields: [], add: () => undefined };
   const candidate = readConnection(source, client.program, client, section);
@@ -192,6 +196,7 @@ function readSource(source: Source): Reading {
   const toEtcd = ofKnownPrograms.filter(({ isEtcd }) => isEtcd);
   const configs = combine(source, [...toEtcd, ...readOtherContainers(source, toEtcd)]);
   if (toEtcd.some(isUsable)) return { configs };
+  // A client's `marker` recognizes its YAML file even if that has a syntax error.
   const errorAt = CLIENTS.some(({ marker }) => marker?.test(text)) ? readYaml(source).errorAt : undefined;
   if (errorAt !== undefined)
     return { configs: [], problem: { ...locate(source, errorAt), message: describeInvalidYaml() } };
@@ -210,6 +215,7 @@ function readSource(source: Source): Reading {
   });
   for (const { config } of likely) config.assumptions.push(t`Assuming ${config.endpoints[0]?.url} is etcd.`);
   if (likely.length > 0) return { configs: mergeGroups(likely) };
+  // A client's `signature` recognizes its file even if a mistake hides the connection.
   const owner = source.isFile ? CLIENTS.find(({ signature }) => signature?.test(text)) : undefined;
   if (owner !== undefined) return { configs: readFaults(source, owner) };
   // The file is a known service's. A guess would take its other connections for etcd.

@@ -23,6 +23,7 @@ export function summarize(changes: readonly MemberChange[], steps: readonly Step
     listEntries(change)
       .map(({ text }) => text)
       .join(' ');
+  // The change named CLIENT is for this computer, and not for a member.
   const members = changes.filter(({ member }) => member.name !== CLIENT);
   const sentences = [...groupBy(members, describe)]
     .filter(([text]) => text !== '')
@@ -103,11 +104,15 @@ function listOutages(changes: readonly MemberChange[], steps: readonly Step[], c
       : t`It has fewer than three voting members.`;
     return [{ id, hosts, what: t`A restart interrupts the cluster.`, why }];
   }
+  // An early restart cannot wait until all other members are healthy. It costs nothing if there is no quorum to lose.
   if (!mayRestartEarly(voters) || !mayHaveQuorum(voters, cluster)) return [];
   const what = t`The cluster may lose its quorum for a few seconds.`;
   return [{ id, hosts, what, why: t`It is back once most members have loaded the CA.` }];
 }
 
-/** Whether a member will present a certificate from the successor CA to its clients. */
-export const changesServerCa = (members: readonly MemberChange[], { move }: Cluster): boolean =>
-  members.some(({ presents: { client: [first] = [] } }) => first && move && isSameCa(first, move.successor));
+/**
+ * Whether a member will present a certificate from the successor CA to its clients. `presents.client` is the client
+ * port's chain after the repair. It leaves out a certificate that has yet to be issued, so its signer comes first.
+ */
+export const changesServerCa = (members: readonly MemberChange[], { move: caMove }: Cluster): boolean =>
+  members.some(({ presents: { client: [first] = [] } }) => first && caMove && isSameCa(first, caMove.successor));
