@@ -25,11 +25,16 @@ const INTERVALS = [1000, 2000, 5000, 10_000, 30_000, 60_000];
 
 /** Below this width the footer has no room for every main action. */
 const NARROW = 72;
+/** How many main actions get a footer hint below that width. */
+const NARROW_HINT_COUNT = 4;
+
+const NO_SELECTION = -1;
 
 export interface HealthPaneProps {
   source: HealthSource;
   /** Earlier samples and events, to which the pane adds. Default: an empty history. */
   history?: HealthHistory | undefined;
+  /** The result of the user's last action. */
   message?: string | undefined;
   /** Index of the member whose details are open at first. */
   member?: number | undefined;
@@ -45,13 +50,14 @@ export interface HealthPaneProps {
   onPaste?: ((text: string) => void) | undefined;
   /** What can be done with a saved cluster; absent outside the app. */
   actions?: readonly ClusterAction[];
-  /** Called with the id of the chosen action. */
+  /** Called with the id of the chosen action. Without it, the pane offers no actions and names none of their keys. */
   onAction?: ((id: string) => void) | undefined;
   /** Lines above the members. The sandbox adds these and its `keys`. */
   head?: Rows;
   keys?: Nested<Binding>;
   /** Replaces the explanation in the help. */
   about?: string;
+  /** The sandbox has a practice fault, which the health checks may not notice. */
   hasFault?: HealthView['hasFault'];
 }
 
@@ -83,7 +89,7 @@ export function HealthPane(props: HealthPaneProps): ReactNode {
     buildDoctorBindings(props, leave),
     log.binding,
     onAction !== undefined &&
-      buildActionBindings(props.actions ?? [], onAction, columns < NARROW ? 4 : MAIN_ACTIONS.length),
+      buildActionBindings(props.actions ?? [], onAction, columns < NARROW ? NARROW_HINT_COUNT : MAIN_ACTIONS.length),
     props.keys,
     // Polling keys get no footer hints if actions need the room.
     buildPollingBindings(polling, onAction === undefined && props.keys === undefined),
@@ -103,7 +109,7 @@ export function HealthPane(props: HealthPaneProps): ReactNode {
     health,
     history,
     paused,
-    chosen: isFinal ? -1 : chosen,
+    chosen: isFinal ? NO_SELECTION : chosen,
     upgradeKey: onAction && UPGRADE_KEY,
     hasActions: onAction !== undefined,
     time: member === undefined ? '' : formatTimeOfDay(member.sample.at),
@@ -262,6 +268,7 @@ function useHealth(source: HealthSource, interval: number, history: HealthHistor
     void source.sample().then((sampled) => {
       busy.current = false;
       if (latestSource.current !== source) return;
+      // A warning that ends in a command names the action's key instead.
       const healthWithKeys = nameKeys(sampled, latestActions.current ?? []);
       history.add(healthWithKeys, Date.now());
       setHealth(healthWithKeys);

@@ -41,7 +41,7 @@ const STATES: Record<ProfileStatus['state'], { word: string; symbol: string; rol
 
 /**
  * What opening a cluster leads to: the setup ('replay') of a new one, an explanation if its certificates are on another
- * computer ('elsewhere'), and otherwise the health pane.
+ * computer ('missing-state'), and otherwise the health pane.
  */
 export function getOpenAction(status: ProfileStatus | undefined): 'replay' | 'missing-state' | 'health' {
   if (status?.state === 'elsewhere') return 'missing-state';
@@ -69,6 +69,7 @@ export function renderClusters(clusters: readonly SavedCluster[], chosen: number
   const rows = clusters.map((cluster, row): Cell[] => {
     const { status } = cluster;
     const name = row === chosen ? bold(cluster.name) : cluster.name;
+    // `cluster.problem` says why the profile cannot be read. `problem` below is about the cluster's health.
     if (cluster.problem !== undefined) return [name, warn(t`▲ settings`), t`are invalid; c to fix`, '', ''];
     if (status === undefined) return [name, dim(t`· checking`), '', '', ''];
     const problem = renderProblem(status);
@@ -98,15 +99,17 @@ export function renderState({ state }: Pick<ProfileStatus, 'state'>): Span {
 
 /** The most important problem; undefined if there is none. */
 function renderProblem(status: ProfileStatus): Span | undefined {
+  // `remark` is the worst warning, such as "pi3: connection refused".
   const { expiry, members, remark = status.waitingRotation?.what } = status;
   if (expiry !== undefined && expiry.daysLeft < 0) return bad(t`✗ ${expiry.whose} expired`);
-  const isDown = members !== undefined && members.up < members.of;
-  if (remark !== undefined && isDown) return warn(remark);
+  const isAnyMemberDown = members !== undefined && members.up < members.of;
+  if (remark !== undefined && isAnyMemberDown) return warn(remark);
   if (expiry !== undefined && isExpiryNear(expiry.daysLeft, expiry.isShortLived))
     return warn(`▲ ${expiry.whose}, ${formatDays(expiry.daysLeft)}`);
   return remark === undefined ? undefined : warn(remark);
 }
 
+/** The empty `short` text hides the expiry where it would be cut. */
 const renderExpiry = ({ expiry }: ProfileStatus): Span | undefined =>
   expiry === undefined || expiry.daysLeft < 0
     ? undefined

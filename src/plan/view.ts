@@ -205,15 +205,17 @@ function buildHostView(
   const configuration = configText === undefined ? undefined : runtime.readConfiguration(configText);
   const configuredCluster = configText === undefined ? undefined : readClusterName(configText);
   const isConfigured = configuredCluster === profile.name;
+  // `isReplaced`: a restore still has to replace the host's data.
   const newcomer = isNewcomer(input, member) || isReplaced(input, configText, hasWal);
 
   // Without a configuration that the wizard wrote, the host is recognized by the record of the adoption, or by its certificates.
   const isUnconfigured = configuredCluster === undefined;
   const adoptedMember = isUnconfigured ? input.state.adopted?.[host.name] : undefined;
   const { former, isControlPlane, isAdoptedHost } = classifyAdopted(adoptedMember, member, !newcomer && hasWal);
-  const isSignedBy = (issuers: readonly CertificateInfo[]) =>
+  const isRecognizedByCertificate = (issuers: readonly CertificateInfo[]) =>
     isUnconfigured && hasCertificateFrom(input, facts, layout, issuers);
-  const isOurs = (isConfigured && !newcomer) || former !== undefined || isControlPlane || isSignedBy(cas);
+  const isOurs =
+    (isConfigured && !newcomer) || former !== undefined || isControlPlane || isRecognizedByCertificate(cas);
   const returns = newcomer && (isConfigured || isAdoptedHost);
 
   // The settings that the member has on the host now, as ETCD_* variables.
@@ -240,7 +242,7 @@ function buildHostView(
     current,
     configuredCluster,
     isOurs,
-    hasFormerFiles: isSignedBy(formerCas),
+    hasFormerFiles: isRecognizedByCertificate(formerCas),
     hasStarted: isOurs && hasWal,
     service: layout.serviceName === undefined ? undefined : facts.services[layout.serviceName],
     process,
@@ -296,6 +298,7 @@ export const isRunning = (view: HostView): boolean =>
 function getClusterState(input: PlanInput, hosts: readonly HostView[]): Plan['state'] {
   const { observed, state } = input;
   if (isServing({ observed })) return 'running';
+  // A restore brings data, so its cluster is not new even if all hosts are empty.
   if (isRestore(input)) return 'stopped';
   return observed === undefined && state.bootstrappedAt === undefined && hosts.every(({ hasStarted }) => !hasStarted)
     ? 'new'

@@ -2,7 +2,7 @@
  * Offers to encrypt the key of a new intermediate CA.
  *
  * Guard: if the parent CA's key has a passphrase, the user is offered one for the intermediate, whose unencrypted key
- * could otherwise sign without any. Setup and CA rotation pass it, through `offerPassphrase` in source.ts.
+ * could otherwise sign without any. Setup and CA rotation get here through `offerPassphrase` in source.ts.
  */
 
 import { asWizardError, WizardError } from '../../base/errors.ts';
@@ -43,6 +43,7 @@ export async function offerPassphrase({
     text = describeWeakness(passphrase);
     const isTooWeak = text.length > 0;
     if (isTooWeak) continue;
+    // The confirmation has the id of later prompts for this CA's passphrase, so `RememberedSecrets` can answer those.
     if ((await ask(`ca:${profile.name}`, t`Confirm passphrase:`, [])) === passphrase) return passphrase;
     text = [t`The passphrases do not match. Nothing was written.`];
   }

@@ -81,6 +81,7 @@ class VaultSource implements CertificateAuthority {
     facts.checks.push(
       t`Vault at ${origin} is reachable and unsealed${version === undefined ? '' : t` (version ${cleanLine(version)})`}.`,
     );
+    // With nothing to sign, only the CA is needed, and an earlier inspection has read it.
     if (due.length === 0 && this.#inspectedCa !== undefined) return { ...facts, ...this.#inspectedCa };
     const assignments = due.map((leaf) => assignRole(this.#vault, leaf));
     const isLoggedIn = await this.#inspectLogins(assignments, facts);
@@ -88,6 +89,7 @@ class VaultSource implements CertificateAuthority {
     if (due.length === 0 || isLoggedIn) addToFacts(facts, await this.#inspectIssuers(assignments, mounts, facts));
     const { anchors, chainPem } = facts;
     if (anchors.client !== undefined) this.#inspectedCa = { anchors, chainPem };
+    // The fewest seconds by which a role backdates certificates. Vault's clock must be ahead by less than that.
     const backdate = Math.min(DEFAULT_BACKDATE, ...[...this.access.roles.values()].map((role) => role.backdate));
     // A standby is mentioned only once a login has shown that it forwards requests.
     const isForwarding = health.standby && isLoggedIn;
@@ -108,7 +110,9 @@ class VaultSource implements CertificateAuthority {
       facts.findings.push(toFinding(thrown, listLeafHosts(assignments)));
       return false;
     }
+    // The user confirms Vault's address before any credential is sent to it.
     await this.access.confirm(identities);
+    // A `subject` is the name of a member or client. One identity may sign for several.
     const loginChecks = identities.map((identity) => ({
       identity,
       ownAssignments: assignments.filter(({ subject }) => identity.subjects.includes(subject)),

@@ -120,7 +120,7 @@ function detectForeignCa({ source, lines }: Evidence): Verdict | [] {
 
 /** Only etcdctl with API v2 prints these. */
 const V2_TLS_ERROR = anyOf([
-  // The client does not trust the server.
+  // The client does not trust the server. "(possibly because of …" would show that it has a CA of that name.
   /(?:client: etcd cluster is unavailable or misconfigured|cluster may be unhealthy|error #\d+: |failed to check the health of member).*?(?<unknown>x509: certificate signed by unknown authority(?! \(p))/,
   // The server rejects the client.
   /(?:client: etcd cluster|error #\d+: |failed to check the health of member).*?(?<refused>remote error: tls: (?:bad certificate|certificate required))/,
@@ -137,10 +137,10 @@ function detectOldEtcdctl({ source, lines }: Evidence): Verdict | [] {
   const typed = lines.filter(({ isProse }) => isProse !== true);
   const has = (pattern: RegExp): boolean => typed.some(({ raw }) => pattern.test(raw));
   // With a CA file, the client certificate may be missing. Without one, the CA file itself is.
-  const [id, refused, isFileGiven] = has(V2_CA_FLAG)
+  const [id, errorLines, isFileGiven] = has(V2_CA_FLAG)
     ? (['client-without-certificate', find('refused'), has(V2_CERTIFICATE_FLAG)] as const)
     : (['client-without-ca', find('unknown'), false] as const);
-  if (source !== 'lines' || refused.length === 0 || isFileGiven) return [];
+  if (source !== 'lines' || errorLines.length === 0 || isFileGiven) return [];
   const hasV3Flags = has(V3_FLAGS);
   return {
     id,
@@ -150,10 +150,11 @@ function detectOldEtcdctl({ source, lines }: Evidence): Verdict | [] {
         : t`etcdctl was run without a certificate, but etcd requires one`,
     text: [
       ...(hasV3Flags ? [t`This etcdctl uses the v2 API and ignores --cacert and ETCDCTL_CACERT.`] : []),
-      ...refused.slice(0, 2).map(quoteLine),
+      ...errorLines.slice(0, 2).map(quoteLine),
     ],
-    // If the paste lacks the command line, etcdctl may have been given a wrong file instead of none.
-    ...(listTyped(typed).length > 0 ? { lines: refused } : { certainty: 'possible' as const }),
+    // If the paste lacks the command line, etcdctl may have been given a wrong file instead of none. The error
+    // lines are then not claimed as explained, so that other causes can match them.
+    ...(listTyped(typed).length > 0 ? { lines: errorLines } : { certainty: 'possible' as const }),
     instructions: [
       t`This etcdctl uses the v2 API, so give it --ca-file, --cert-file and --key-file, or ETCDCTL_CA_FILE, ETCDCTL_CERT_FILE and ETCDCTL_KEY_FILE. The cluster itself may be fine.`,
       t`Prefer the v3 API, where current applications store their keys: with ETCDCTL_API=3, the flags are --cacert, --cert and --key.`,
@@ -173,6 +174,7 @@ const CHECKS: readonly ((evidence: Evidence) => Verdict | Verdict[])[] = [
   checkPlannedCertificates,
 ];
 
+/** Runs the checks if the evidence is only a pasted text (the source 'lines'). */
 export const checkPastedClients = memoize((evidence): Verdict[] =>
   evidence.source === 'lines'
     ? (CHECKS.map((rule) => [rule(evidence)].flat()).find(({ length }) => length > 0) ?? [])

@@ -23,6 +23,7 @@ export function listChainProblems({ now }: ClientTest, { port }: Probe, roots: s
 export const isTrusted = (test: ClientTest, probe: Probe, roots = '', more = ''): boolean =>
   roots !== '' && !listChainProblems(test, probe, roots, more).some(({ code }) => code === 'unknown-authority');
 
+/** The configured and nearby files that the client may read, those with the fewest PEM `blocks` first. */
 const listUsable = ({ files, nearby }: ClientTest): ClientFileEvidence[] =>
   [...Object.values(files), ...nearby]
     .filter(isPermitted)
@@ -76,6 +77,7 @@ export function hasReservedKey({ files, nearby, probes }: ClientTest, { key }: C
 export function findKeyFile(test: ClientTest, { certificates }: ClientFileEvidence): ClientFileEvidence | undefined {
   const { needsPkcs8 } = test.config.program.limits;
   const wanted = certificates[0]?.publicKey;
+  // The PEM label "PRIVATE KEY" marks an unencrypted PKCS#8 key.
   return listUsable(test)
     .filter((file) => !hasReservedKey(test, file))
     .find(
@@ -97,6 +99,7 @@ export function hasCaWithSameName({ files, now }: ClientTest, { text: leaf }: Cl
 function isFitForClient(test: ClientTest, probe: Probe, file: ClientFileEvidence): boolean {
   const [leaf] = file.certificates;
   if (leaf === undefined || leaf.isCa || probe.port.asksCertificate !== true) return false;
+  // The doctor has already tried this certificate, and etcd refused it.
   if (test.refused?.includes(file.path)) return false;
   const isValid = hasUsage(leaf, 'clientAuth') && getValidity(leaf, test.now) === 'valid';
   return !isOfServer(leaf) && isValid && isAcceptable(file, probe) && !hasCaWithSameName(test, file);
@@ -149,9 +152,11 @@ export function renewCertificate(test: ClientTest, probe: Probe): Remedy {
   const { certificate, key } = test.files;
   const fix = provideCertificate(test, probe);
   const other = test.nearby.find(({ path }) => path === fix.change?.certificate);
+  // A client belongs to this cluster if its present certificate is from a CA that the port accepts.
   if (other === undefined || certificate === undefined || !isAcceptable(certificate, probe)) return fix;
   const isOwn = isOwnPair(test, other) || other.certificates[0]?.publicKey === key?.key?.publicKey;
-  return isOwn ? fix : describeIssuing(test, probe, false);
+  const isAnonymous = false;
+  return isOwn ? fix : describeIssuing(test, probe, isAnonymous);
 }
 
 /**

@@ -76,6 +76,7 @@ export function chooseFix(
   const choices: FixChoice[] = [
     // A replay also renews expired certificates: one run for both.
     buildReplay(replays.length > 0 ? [...replays, ...dueRenewals] : []),
+    // Where that replay covers the due renewals, they get a run of their own only after `renew-all`.
     { run: 'renew-due', findings: replays.length > 0 ? [] : dueRenewals },
     { run: 'renew-all', findings: renewals.filter((each) => !dueRenewals.includes(each)) },
     // These two are for findings that remain after one of the above was tried.
@@ -114,7 +115,8 @@ const listDropIns = ({ remediation }: FixChoice): string[] =>
  * does not fix the consequences of a full disk.
  */
 function isRoot(finding: Finding, findings: readonly Finding[], isFixedByRun: (finding: Finding) => boolean): boolean {
-  const parent = findings.find(({ id }) => id === finding.under);
+  const { under: causeId } = finding;
+  const parent = findings.find(({ id }) => id === causeId);
   if (parent === undefined || parent.certainty === 'possible') return true;
   return isFixedByRun(parent) && isRoot(parent, findings, isFixedByRun);
 }
@@ -135,6 +137,7 @@ export function adaptFixes({ findings }: Pick<Diagnosis, 'findings'>, evidence: 
     if (findCause(CATALOGUE.causes, id)?.isFixable?.(finding, evidence) === false) return true;
     // If lost hosts prevent a repair, only a renewal can run, and only if no member answers at another's address.
     if (!isRepairPossible && (fix.by !== 'renew' || members.some(({ answersAs }) => answersAs))) return true;
+    // The remaining conditions are about the finding's hosts, and do not apply if it names none.
     if (hosts.length === 0) return false;
     if (hosts.every((host) => absentHosts.includes(host))) return true;
     return fix.by === 'names' && !hosts.some(isInspectedOverSsh);

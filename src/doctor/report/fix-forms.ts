@@ -32,6 +32,7 @@ export function listFixForms(finding: Finding, input: ReportInput): FixForms {
   // `fixCommand`: the etcd-wizard command that fixes it. `offersFix`: the front end offers to run the fix. `plannedFix`: what that fix would do.
   const { fixCommand, offersFix, plannedFix, evidence, catalogue } = input;
   const { fix } = finding;
+  // Some fixes have ordered `steps`. The others have only instructions (`words`), commands and edits.
   const preparedForms = fix.steps ? summarizeSteps(fix, { fixCommand, offersFix }) : showEdits(finding);
   if (preparedForms !== undefined) return { ...preparedForms, partial: [], inspections: [] };
 
@@ -65,6 +66,7 @@ function reportInstructions(instructions: readonly string[], plannedFix: string 
 function describeSufficientFix(finding: Finding, input: ReportInput): FixForm | undefined {
   const { fixCommand, plannedFix, evidence, catalogue } = input;
   const repair = describeRepair(finding, evidence, catalogue.causes);
+  // `fix.by` is the kind of automatic fix. `describeRepair` has no text for the two kinds named here.
   const isSufficient = repair !== undefined || finding.fix.by === 'defrag' || finding.fix.by === 'restart';
   const summary = plannedFix ?? (fixCommand && repair);
   if (!isSufficient || !summary) return undefined;
@@ -90,6 +92,7 @@ function listManualForms(
   const changes = commands.filter((each) => !isReadOnlyCommand(each));
   // Only a client's finding has a `source`. Its fix, like one without instructions, consists of its commands and edits.
   const needsExactForm = source !== undefined || words.length === 0;
+  // An ordinary fix shows its changing commands only if none has a placeholder left (`isComplete`).
   const showsChanges = isProcedure || needsExactForm || changes.every(isComplete);
   const allSteps = [
     ...reportInstructions(words, plannedFix),

@@ -2,6 +2,7 @@
  * Clusters that do not form, and symptoms so general that any other one is more precise.
  * A symptom is an error with several possible causes (`candidates`); `decide` tells the user how to find out which.
  * `certainty: 'proved'` is about the symptom only. `blames: 'printer'` means the host that logged the line.
+ * `on` selects what a pattern sees: the whole line (the default), its message, or "message: error" ('text').
  */
 
 import { t } from '../../base/language.ts';
@@ -23,6 +24,7 @@ const ELECTION = /is starting a new election/;
 /** Whether the member started only a few elections and then got a leader, according to raft's own log. */
 function isElectionOver(line: LogLine, lines: readonly LogLine[]): boolean {
   const hostLines = lines.filter(({ host }) => host === line.host);
+  // Repeated lines are stored once, with their `count`.
   const electionCount = hostLines
     .filter(({ message }) => ELECTION.test(message))
     .reduce((sum, { count }) => sum + count, 0);

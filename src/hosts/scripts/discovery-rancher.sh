@@ -1,7 +1,9 @@
 ## Part of discovery.sh: reports K3s and RKE2 servers that have an embedded etcd, running or not. Sets `rke2_data`,
 ## RKE2's data directory.
 ## Their units and settings hold the cluster's token, so only the program and the data directory are taken from them.
-## The functions read `launch`, the text of a service's start command.
+## The functions read `launch`, the text of a service's start command, and `variable_files`, its environment files.
+## TAB, NL, `has_line`, `prefixed` and `say`, which prints a record, come from shell-helpers.sh. `text PATH` comes from
+## discovery-processes.sh, and adds a file to those that are read.
 
 rke2_data=
 # split_launch: sets words to those of $launch, one on each line.
@@ -14,6 +16,7 @@ read_variable() {
     sed -n "s/^\(export \)\{0,1\}$1=//p" | tr -d "\"'" | tail -n 1
 }
 # find_data PROGRAM PREFIX: sets data. An option overrides the configuration files, and those override a variable.
+## PROGRAM is k3s or rke2. PREFIX begins the names of its variables: K3S or RKE2.
 find_data() {
   data=$(read_option data-dir d)
   [ -z "$data" ] || return 0
@@ -33,12 +36,14 @@ report_rancher() {
   has_line "$words" server || ! has_line "$words" agent || return 1
   case $1 in rke2*) program=rke2; find_data rke2 RKE2 ;; *) program=k3s; find_data k3s K3S ;; esac
   config=${data%/}/server/db/etcd/config
+  ## A folder that this account may not enter could hide an etcd, so the file is reported as unreadable.
   [ ! -d "$data/server" ] || [ -x "$data/server" ] || say unread "$config" ''
   [ -f "$config" ] || return 1
   [ "$program" = k3s ] || rke2_data=${data%/}
   executable=$(printf '%s\n' "$words" | grep "^/.*/$program\$" | while IFS= read -r word; do
     if [ -f "$word" ] && [ -x "$word" ]; then printf '%s\n' "$word"; fi
   done | head -n 1)
+  ## The fields: program, service, init system, data directory, process id and path of the program.
   say rancher "$program" "$1" "$2" "$data" "$k3s" "$executable"
   text "$config"
 }
@@ -57,6 +62,7 @@ if [ -d /run/systemd/system ]; then
       id=${path##*/}
       [ -e "$path" ] && ! has_line "$servers" "$id" || continue
       launch=$(systemctl show -p ExecStart,Environment,EnvironmentFiles -- "$id" 2>/dev/null)
+      ## Skips any other k3s*.service that starts no server.
       # Such as a user's own k3s-backup.service.
       case $id in k3s.service | rke2*) ;; *) case $launch in *'k3s server'*) ;; *) continue ;; esac ;; esac
       variable_files=$(printf '%s\n' "$launch" | sed -n 's,^EnvironmentFiles*=\(/[^ ]*\).*,\1,p')

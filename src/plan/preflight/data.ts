@@ -41,7 +41,9 @@ function findChangedFolder({
   isOurs,
 }: HostView): ChangedFolder | undefined {
   const { ETCD_DATA_DIR: before, ETCD_WAL_DIR: configuredWalDir } = current ?? {};
+  // Only a configuration that etcd-wizard wrote (`configuredCluster`) for this cluster's member is compared.
   if (!isOurs || configuredCluster === undefined || before === undefined) return undefined;
+  // With a separate WAL folder, a data directory has no log even if it is in use.
   const isKnownEmpty = configuredWalDir === undefined && facts.dataDirs[before]?.hasWal === false;
   if (before !== dataDir) return isKnownEmpty ? undefined : { field: 'dataDir', before, after: dataDir };
   const defaultWalDir = `${dataDir}/member/wal`;
@@ -59,6 +61,7 @@ export const checkDataDirs: Check = ({ input, profileArg, hosts }) => {
     return folder === undefined ? [] : [{ name: view.name, host: view.host, ...folder }];
   });
   return [...groupBy(movedMembers, ({ before, after }) => `${before} ${after}`).values()].map((members) => {
+    // A group is never empty. The default only satisfies the type checker.
     const [{ field, before, after, isUnset } = { field: 'dataDir' as const }] = members;
     // The folder comes from the profile's `etcd` section, not from the entries of single hosts.
     const isClusterWide = members.length === hosts.length && members.every(({ host }) => host[field] === undefined);
@@ -163,6 +166,7 @@ export const checkLogs: Check = (cluster) => {
         remedy: [
           // A mount may hide the old data. Unmounting is worth trying only if no other member has a copy.
           ...(total === 1 ? adviseUnmount(cluster, lostMembers) : []),
+          // A run that can skip hosts is a repair, or as urgent as one, so it does not advise a repair first.
           ...(isClusterServing || canSkipHosts(input)
             ? []
             : [

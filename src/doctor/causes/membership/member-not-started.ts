@@ -12,7 +12,10 @@ import { listFacts } from '../../printed/later.ts';
 import { getMemberList } from '../../queries.ts';
 import { type Cause, type Check, ifQuorumLost, type Observation } from '../types.ts';
 
-/** A row of "etcdctl member list", in the formats of etcdctl 3 and 2. */
+/**
+ * A row of "etcdctl member list". etcdctl 3 prints "ID, started, …", or "| ID | started | …" in a table. etcdctl 2
+ * prints "ID: name=pi1 peerURLs=…".
+ */
 const MEMBER_ROW =
   /^(?:\| )?(?<id>[0-9a-f]{8,16})(?:(?:,| \|) (?<state>started|unstarted)\b|: name=(?<name>\S*) peerURLs=)/;
 
@@ -35,6 +38,7 @@ function detectUnstartedMember(evidence: Evidence): Observation[] {
   const voters = getMemberList(evidence).filter(({ isLearner }) => !isLearner);
   // `sample` is the result of a health check. One healthy member proves that the cluster still has a quorum.
   if (members.some(({ sample }) => sample?.healthy === true)) return [];
+  // Without any health check, only the member list can show that the quorum is lost.
   const hasSamples = members.some(({ sample }) => sample !== undefined);
   const startedCount = voters.filter(({ name }) => name !== '').length;
   if (!hasSamples && startedCount >= getQuorum(voters.length)) return [];
@@ -52,6 +56,7 @@ const detectFirstStart: Check = (evidence) => {
   const unstartedMembers = list.filter(({ name }) => name === '');
   const [member, ...others] = unstartedMembers;
   const hasQuorum = list.length - unstartedMembers.length >= getQuorum(list.length);
+  // A waiting member is no fault in itself, so it is reported only if the user asks about a text without errors.
   if (member === undefined || others.length > 0 || !hasQuorum || !isListTheOnlyEvidence(evidence)) return [];
   return {
     title: t`The member at ${member.peerUrls[0] ?? ''} was added but has not started yet`,
@@ -122,6 +127,7 @@ export const memberNotStarted: Cause = {
   ],
   checks: [detectUnstartedMember, detectAddedAndStuck, detectJoinedAndGone, detectFirstStart],
   ruledOutBy: [memberIsListed, clusterIsHealthy],
+  // The fifth likeliest cause if the user mentions having added a member.
   suggestedBy: { 'member-added': 5 },
   leadsTo: ['member-down', 'silent-port', 'peer-unreachable'],
   instructions: [
