@@ -26,10 +26,14 @@ import { listClusterWarnings, listMemberWarnings } from './warnings.ts';
 
 /**
  * Failures that prove that the member is down or not serving; any other may be caused by this client or the network.
+ * `silent`: the port is open but does not respond. `etcd`: etcd answers with an error, such as "no leader".
  */
 const DOWN_FAILURES: ReadonlySet<Sample['failure']> = new Set(['refused', 'silent', 'etcd']);
 
-/** Failures before anything answered at the member's address. */
+/**
+ * Failures before anything answered at the member's address. `prohibited`: the SSH server allows no forwarding.
+ * `credentials`: this client's own CA, certificate or key cannot be used.
+ */
 const NO_ANSWER_FAILURES: ReadonlySet<Sample['failure']> = new Set([
   'unresolved',
   'refused',
@@ -39,6 +43,7 @@ const NO_ANSWER_FAILURES: ReadonlySet<Sample['failure']> = new Set([
   'credentials',
 ]);
 
+/** @param options has two member lists: `known` is the cluster's own, and `expected` the profile's */
 export function evaluateHealth(samples: readonly Sample[], options: HealthContext): ClusterHealth {
   // The majority decides which cluster and leader count. etcd reports the leader ID "0" if there is no leader.
   const clusterId = findMostCommon(samples.map((sample) => sample.clusterId));
@@ -85,6 +90,7 @@ export function evaluateHealth(samples: readonly Sample[], options: HealthContex
     ...(options.waitingRotation && { waitingRotation: options.waitingRotation }),
     ...(isUnfinished && { unfinished: options.unfinished }),
     release: rateOldestRelease(members, votes.total, releaseOptions),
+    // A success with `isDetail` is reported only together with one that is no detail.
     ...(successes.some(({ isDetail }) => !isDetail) && {
       lastWorked: Object.fromEntries(successes.map(({ field, at }) => [field, at])),
       lastWorkedLines: successes.map(({ text }) => text),
@@ -126,7 +132,6 @@ export function isMajorityGone(samples: readonly Sample[], options: HealthContex
   const { known, expected } = options;
   const { state, members } = evaluateHealth(samples, options);
   if (state === 'healthy' || state === 'degraded') return false;
-  // `known` is the cluster's own member list, and `expected` the profile's.
   if (known === undefined && expected === undefined) return undefined;
   const { total, needed, gone, running } = countVotes(members, options);
   if (running >= needed) return false;
@@ -178,6 +183,7 @@ function evaluateMember(
     daysLeft: certificates.length > 0 ? Math.min(...certificates.map(({ daysLeft }) => daysLeft)) : undefined,
     isShortLived: (expiringSoon.length > 0 && expiringSoon.every(({ each }) => isShortLived(each, now))) || undefined,
     renewalFailure: presentedLeaf && findRenewalFailure([presentedLeaf], now),
+    // Each failed job adds its own field, whose name ends in "Failure".
     ...Object.fromEntries(failures.map(({ field, why }) => [field, why])),
     quotaBytes: sample.dbQuotaBytes ?? quotaBytes,
     ...(up && plainPeers?.has(name) && { plainPeer: plainPeers.get(name) }),

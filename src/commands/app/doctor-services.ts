@@ -32,6 +32,7 @@ export function createDoctorServices(
     signal,
     timeout: TIMEOUT_SECONDS,
   });
+  // By cluster name, the fixes that left a finding behind, so that they are not offered again.
   const failedFixes = new Map<string, FixChoice[]>();
   const loadClientServices = () => import('./client-services.ts');
   return {
@@ -52,6 +53,7 @@ export function createDoctorServices(
     explainSymptom: (id) => explainSymptom(io, id, readEndpoints()),
     readEndpoints,
     async diagnose(target, interaction, emit, signal, before, choose) {
+      // `before` is the report that a fix was for: only its failures are checked again. `choose` asks the user.
       const options = { ...toOptions({ interaction, emit, signal }), before: before?.inspection, choose };
       if ('embedded' in target || 'profile' in target) {
         const { checkCluster } = await import('./cluster-report.ts');
@@ -64,6 +66,7 @@ export function createDoctorServices(
       const isForThisComputer = given.isGuided && given.ssh.length === 0 && given.endpoints === '';
       if (isForThisComputer) return checkThisComputer(io, given, options, toOptions);
       const inspection = await inspectEndpoints(io, given, options);
+      // On a host with several clusters, `keepInstance` makes later inspections stay with the chosen one.
       return buildEndpointsReport(io, keepInstance(given, inspection.evidence), inspection, toOptions);
     },
   };

@@ -34,12 +34,17 @@ export function getCertificateUser(
   return files.certificate?.certificates[0]?.commonName || undefined;
 }
 
-/** @param text etcd's error */
+/**
+ * @param text etcd's error
+ * @returns undefined if the check passes
+ */
 export function checkDenial(test: ClientTest, probe: Probe, text: string): ReturnType<ClientCheck> {
   const { hasLogin, usesNoKeys, program } = test.config;
-  // The user's role allows some key, so only the key of the test was wrong.
+  // `access` is what etcd says of the certificate's user: 'no-user', 'no-role', or an object with a key that the user
+  // has read. In the last case, only the key of the test was wrong.
   const mayReadOtherKey = typeof probe.access === 'object';
   if (mayReadOtherKey) return undefined;
+  // The test read says nothing about a client that sends a password, asks for no keys, or passes on others' logins.
   if (hasLogin || usesNoKeys || program.isProxy) return 'skipped';
   if (WANTS_LOGIN.test(text)) return describeMissingLogin(test, text);
   const { certificate } = test.files;

@@ -26,9 +26,11 @@ export function matchCauses(evidence: Evidence, causes: readonly Cause[]): Cause
   const openLines = evidence.lines.filter((line) => !explainedLines.has(line));
   const allMatches = [
     ...matchRefusedNames(openLines, evidence).filter(({ id }) => findCause(causes, id) !== undefined),
+    // `doubtRelease` lowers "proved" to "likely" if a known bug of some etcd release logs the same message.
     ...matchPatterns(causes, openLines).map((match) => doubtRelease(match, evidence)),
     ...checkMatches,
   ];
+  // `current` has the matches that still stand. The rest is about those that later output contradicts.
   const { current, ...rest } = dropContradicted(allMatches, causes, evidence);
   return {
     ...rest,
@@ -84,6 +86,7 @@ function runChecks({ id, checks = [], covers = [] }: Detectable, evidence: Evide
       certainty: certainty ?? (rest.lines ? 'likely' : 'proved'),
       hosts,
       evidence: [text].flat(),
+      // The source 'lines' is a pasted text; with any other source, the doctor has inspected the cluster.
       ...(evidence.source !== 'lines' && { isInspected: true as const }),
       values: { ...(hosts[0] ? { host: hosts[0] } : {}), ...values },
     }));

@@ -27,19 +27,20 @@ export function collectUnknownLines(
   // A terminal may have broken a long line. The parser then keeps both its first part and the rejoined line, so a line
   // also counts as explained if its first part is.
   const explainedTexts = lines.length > MAX_PASTE_LINES ? [] : [...explainedLines].map(({ raw }) => raw);
-  const isKnown = (line: LogLine): boolean =>
+  const isExplained = (line: LogLine): boolean =>
     explainedLines.has(line) || explainedTexts.some((raw) => line.raw.startsWith(raw));
   // A rejoined line is skipped, because its parts are also present as separate lines.
   const rows = lines.length > MAX_PASTE_LINES ? [] : lines.map(({ raw }) => raw);
   const isJoined = ({ raw }: LogLine): boolean => rows.some((row) => row.length < raw.length && raw.startsWith(row));
   const outputLines = lines.filter((line) => !line.isProse && !line.isSetting && !isJoined(line));
   const unexplainedErrors = outputLines.filter(
-    (line) => mentionsTrouble(line) && !isKnown(line) && !COMMAND_WITH_OUTPUT.test(line.raw),
+    (line) => mentionsTrouble(line) && !isExplained(line) && !COMMAND_WITH_OUTPUT.test(line.raw),
   );
-  // If no line of a paste was understood at all, every line is reported: such a paste is not a clean result.
-  const isAnyUnderstood = matches.length > 0 || source !== 'lines' || lines.some(isUnderstood);
-  const linesToReport = unexplainedErrors.length > 0 || isAnyUnderstood ? unexplainedErrors : outputLines;
+  // A paste (the source 'lines') in which no line was understood is not a clean result, so all its lines are reported.
+  const mayBeClean = matches.length > 0 || source !== 'lines' || lines.some(isUnderstood);
+  const linesToReport = unexplainedErrors.length > 0 || mayBeClean ? unexplainedErrors : outputLines;
   if (linesToReport.length + unexplained.length === 0) return { lines: [], gather: [] };
+  // `ADVICE` lines name their own remedy, so they come first.
   const advice = linesToReport.filter(({ message }) => ADVICE.test(message));
   const service = manager === undefined ? USUAL_SERVICE : describeService({ manager });
   const search = listSearchLinks(advice.length > 0 ? advice : linesToReport, { lines, members });
@@ -48,7 +49,7 @@ export function collectUnknownLines(
     ...(advice.length > 0 && { advice: unique(advice.map(quoteLine)).slice(0, MAX_LINES) }),
     ...(search.length > 0 && { search }),
     gather: [
-      // A command is '' if the platform has none for the purpose.
+      // `log` takes a number of lines. A command is '' if the platform has none for the purpose.
       service.log(1000) === ''
         ? t`Each member’s full log since it last started, not just the last lines.`
         : t`Each member’s full log since it last started, not just the last lines: ${service.log(1000)}`,

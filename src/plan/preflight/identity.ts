@@ -51,6 +51,7 @@ export const checkPeerTls: Check = ({ input, profileArg, hosts }) => {
       isSwitchAllowed
         ? t`Bring the members back up as they were, with http in their --listen-peer-urls, then try again:`
         : t`To switch members to https one at a time, keeping all data:`,
+      // A replay converts adopted members that still have their original setup. Other members need the doctor's fix.
       canServeWithoutTls(state) ? formatCommand('replay', profileArg) : formatCommand('doctor', profileArg, '--fix'),
     ],
   });
@@ -166,6 +167,7 @@ export const checkToken: Check = ({ hosts, token }) => {
  * without one, so this cannot change host by host.
  */
 export const checkTrust: Check = ({ input: { profile, state }, profileArg, hosts }) => {
+  // A CA rotation is the way to make this change, so the hosts may differ from the profile until it has finished.
   if (state.rotation) return [];
   const wantsOneCa = profile.ca.peers === 'same';
   const mismatchedHosts = hosts.filter(({ hasStarted, current, former }) => {
@@ -245,6 +247,7 @@ export const checkMembership: Check = ({ input, profileArg, hosts }) => {
         what: t`${formatList(surplus, t`is`, t`are`)} in the cluster but not in the profile.`,
         why,
         remedy: [
+          // Only operations that do nothing but their own work, such as `member add`, get this hint.
           ...(postponesOtherWork(input) ? [t`If another run just added it, run the same command again.`] : []),
           t`Add it back to the profile, or remove it from the cluster:`,
           // A member that was never started has no name yet.

@@ -18,6 +18,7 @@ const PATH_IN_SETTING =
 const PARTIAL_LISTING = /[*?|]|\bgrep\b|\bhead\b/;
 const MAX_TYPOS = 2;
 
+/** The paths in pasted settings. Log lines of etcd or its client (`isOwn`) are no settings, and are skipped. */
 const listConfiguredPaths = (lines: readonly LogLine[]): string[] => [
   ...new Set(
     lines
@@ -43,6 +44,7 @@ const detectUnlistedFile: Check = ({ lines, printed = [] }) => {
     const similarFile = files.find(
       (each) => posix.basename(each) === name && isSimilarFolder(posix.dirname(each), folder),
     );
+    // Without a listing of its folder, nothing shows that the file is missing.
     if (similarFile === undefined && !folders.includes(folder)) return [];
     return {
       text:
@@ -73,6 +75,7 @@ export const fileMissing: Cause = {
       when: isNotDataFile,
       title: t`The file {file} does not exist`,
     },
+    // `isManual`: no replay is offered for this error.
     { match: new RegExp(`\\bread ${FILE_PATH}: is a directory`), on: 'text', certainty: 'proved', isManual: true },
     { match: new RegExp(`ENOENT: no such file or directory, open '${FILE_PATH}'`), certainty: 'proved' },
     // The errors of ls, cat and openssl. The path is matched in a lookbehind, which is fast even on a text of slashes.

@@ -54,14 +54,15 @@ export async function checkEdits({ host, tests, texts, group, edits }: Proposal)
   const relatedTests = tests.filter((test) => isSameCluster(first.test, test) && isFailing(test));
   const editedConfigs = [...group.map(({ test }) => test), ...relatedTests].map(({ config }) => config);
   // A connection's configuration may be listed as several copies. They are recognized by their common `edit` function.
-  const warnings = listWarnings(
+  const sideEffectsInClient = listWarnings(
     uniqueBy(editedConfigs, ({ edit }) => edit),
     edits,
   );
   // An edit without a file is for the client's main file. Pasted text has the path ''.
   const paths = unique(edits.map(({ file }) => file ?? first.test.file ?? ''));
   return [
-    ...(warnings.length > 0 ? warnings : await describeOtherUnits(host, paths, texts)),
+    // Without such side effects, the host is searched for other services that share an edited environment file.
+    ...(sideEffectsInClient.length > 0 ? sideEffectsInClient : await describeOtherUnits(host, paths, texts)),
     ...unique(group.flatMap(({ test, failure }) => describeMounts([test.config], failure.fix.change))),
   ];
 }

@@ -34,6 +34,7 @@ export function needsCopy(member: MemberEvidence, file: FileEvidence | undefined
   if (file?.blockedBy === undefined) return false;
   const { path, group, mode } = file.blockedBy;
   const GROUP_READ_OR_ENTER = 0o050;
+  // A home folder stays closed. Granting access may change the group, which would lock out another program's group.
   if (HOME.test(path) || (isOtherAccount(member, group) && (mode & GROUP_READ_OR_ENTER) !== 0)) return true;
   // A container sees only what is mounted, so access is granted in place unless another account owns the file.
   return member.container === undefined ? isForeignFile(member, file) : isOtherAccount(member, file.owner);
@@ -42,6 +43,7 @@ export function needsCopy(member: MemberEvidence, file: FileEvidence | undefined
 /** Adds the commands to `change`. A file's `blockedBy` is the first folder or file on its path that etcd's user cannot access. */
 export function planAccess(change: MemberChange, cluster: Cluster): void {
   const { member, files } = change;
+  // `member.files` are the files that etcd uses now, and `files` those that it uses after the repair.
   if (Object.values(member.files).some(({ blockedBy }) => blockedBy)) change.faults.add('access');
   planCopies(change, cluster);
   const commands: string[] = [];
@@ -94,6 +96,7 @@ function planCopies(change: MemberChange, cluster: Cluster): void {
   for (const [path, [first, ...others]] of groupBy(unique(roles), (role) => files[role]?.path ?? '')) {
     if (first === undefined) continue;
     const copy = chooseNewFile(member, first, cluster);
+    // `tool` is docker or podman. The repair makes no copies for their containers.
     if (member.container?.tool !== undefined)
       throw new NoStepsError(t`etcd on ${member.name} needs its own copy of ${path}.`);
     for (const role of [first, ...others]) assignFile(change, role, copy);
@@ -116,6 +119,7 @@ function assertNoOtherKey(
     throw new HarmfulRepairError(
       t`${path} on ${member.name} could not be searched completely for keys. Check it, and give the user ${user} access yourself.`,
     );
+  // `target` is where a symbolic link leads.
   const ownPaths = Object.values(files).flatMap((file) => [file.path, file.target]);
   const otherKey = keys.find((key) => !ownPaths.includes(key));
   if (otherKey === undefined) return;

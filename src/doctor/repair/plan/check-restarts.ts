@@ -20,6 +20,7 @@ import { isRevokedKey } from './revocations.ts';
  * of the next start.
  */
 const HARMLESS: readonly CauseId[] = [
+  // The findings about a member that is down or keeps restarting.
   ...REPAIRED.stopped,
   ...(['client-without-ca', 'client-without-certificate', 'client-dials-peer-port', 'http-to-tls-port'] as const),
   ...(['certificate-revoked', 'client-name-not-allowed', 'auth-permission-denied', 'no-common-version'] as const),
@@ -38,10 +39,11 @@ const HARMLESS: readonly CauseId[] = [
 
 /** Whether the finding forbids restarts: a proved fault of a member that the repair does not fix. */
 function isVeto({ id, certainty, hosts, under }: Finding): boolean {
-  // `under` is the ID of the finding that this one is a consequence of.
-  const isCause = CAUSE_IDS.some((each) => each === id) || id === 'etcd-crashed';
+  // A mere symptom forbids nothing, except for a crash.
+  const isCauseOrCrash = CAUSE_IDS.some((each) => each === id) || id === 'etcd-crashed';
   const isOnlyAboutClient = hosts.length === 1 && hosts[0] === CLIENT;
-  if (certainty !== 'proved' || !isCause || isOnlyAboutClient) return false;
+  if (certainty !== 'proved' || !isCauseOrCrash || isOnlyAboutClient) return false;
+  // `under` is the ID of the finding that this one is a consequence of.
   return !isRepairable(id) && !isRepairable(under ?? '') && !HARMLESS.some((each) => each === id);
 }
 
@@ -74,6 +76,7 @@ function setsIgnoredKeys({ member, settings, files }: MemberChange): boolean {
 }
 
 function findVeto({ evidence, findings }: Cluster, restarted: readonly MemberChange[]): Finding | undefined {
+  // A member that is not restarted gets an empty change: an interrupted repair may have set its flags already.
   const changes = evidence.members.map(
     (member) => restarted.find((each) => each.member === member) ?? createChange(member, []),
   );

@@ -54,7 +54,8 @@ export function listRestartCommands(member: MemberEvidence, edits: readonly stri
 
 /** Starts a stopped member without stopping anything: once its files are repaired, it may have started by itself. */
 export function listStartCommands(member: MemberEvidence): string[] {
-  const restart = listRestartCommands(member, [], false);
+  const waitsUntilReady = false;
+  const restart = listRestartCommands(member, [], waitsUntilReady);
   const { start, unit } = describeService(member);
   switch (member.manager?.kind) {
     case 'static-pod':
@@ -79,6 +80,7 @@ export function checkRunning({ sharesHost, manager, container, process }: Member
     const account = container.owner === undefined ? '' : `sudo -iu ${toWord(container.owner)} `;
     return `${account}${toWord(container.tool)} top ${toWord(container.name)} >/dev/null`;
   }
+  // systemd prints "MainPID=0" for a service without a process.
   if (manager?.kind === 'systemd') return `systemctl show -p MainPID ${toWord(manager.name ?? '')} | grep -qv =0$`;
   return manager?.kind === 'openrc'
     ? `rc-service ${toWord(manager.name ?? '')} status`
@@ -91,6 +93,8 @@ export function formatContainerAddress(member: MemberEvidence, url: string): str
   const route = findRoute(member, url);
   // A container with an `owner` is rootless, and has no address that the host can reach.
   if (route === undefined || container?.tool === undefined || container.owner !== undefined) return undefined;
+  // A route with a `port` is for a loopback or wildcard URL, which means the container itself. Any other IP address
+  // is dialed as it is.
   if (isIpAddress(route.host) && route.port === undefined) return undefined;
   // A container may get another address at each start.
   const format = '"{{range .NetworkSettings.Networks}}{{.IPAddress}} {{end}}"';
@@ -98,7 +102,7 @@ export function formatContainerAddress(member: MemberEvidence, url: string): str
   return `$(${inspect} | cut -d " " -f 1)`;
 }
 
-/** The kubelet replaces the pod if its manifest changes, and restarts it if etcd exits. */
+/** The kubelet replaces the pod if its manifest changes, so edits stop etcd too. Without edits, etcd is killed. */
 function restartPod(member: MemberEvidence, edits: readonly string[]): string[] {
   const wait = asRoot(member, 'timeout 120 sh -c "while kill -0 $old 2>/dev/null; do sleep 1; done"');
   const stop = edits.length > 0 ? edits : [`([ -z "$old" ] || ${asRoot(member, 'kill $old')})`];
@@ -110,13 +114,14 @@ function restartPod(member: MemberEvidence, edits: readonly string[]): string[] 
  * container.
  */
 export function checkReadable({ member, files }: MemberChange): string[] {
+  // `reader` is etcd's account; its `ids` are "UID GID".
   const { name: user, ids, groups } = member.resources?.reader ?? {};
   if (user === undefined || member.container !== undefined) return [];
   const [uid, gid] = ids?.split(' ') ?? [];
   const withGroups = groups ? `--groups=${toWord(groups)}` : '--init-groups';
-  // setpriv is preferred, because only it can use the groups of etcd's process. BusyBox's setpriv cannot change the user, hence su. Both open the file,
-  // because the "test -r" of uutils ignores supplementary groups and ACLs.
-  // `reader` is etcd's account; its `ids` are "UID GID".
+  // setpriv is preferred, because only it can use the groups of etcd's process. Hosts without systemd get su, as
+  // BusyBox's setpriv cannot change the user. Both open the file, because the "test -r" of uutils ignores supplementary
+  // groups and ACLs.
   const read =
     uid !== undefined && gid !== undefined && member.facts?.init === 'systemd'
       ? `setpriv --reuid=${toWord(uid)} --regid=${toWord(gid)} ${withGroups} cat "$file" >/dev/null`

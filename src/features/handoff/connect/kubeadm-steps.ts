@@ -18,13 +18,15 @@ import { formatAsRoot, type ProgramHost, type ProgramInput, type ProgramState } 
 
 const FLANNEL_NETWORK = '10.244.0.0/16';
 
+/** @param hosts the hosts that need steps; `state.all` has every inspected host of the control plane */
 export function listKubeadmSteps(hosts: readonly ProgramHost[], state?: ProgramState): string[] {
-  // `hasData`: etcd already holds a Kubernetes cluster. `address` below is the shared controlPlaneEndpoint.
+  // `hasData`: etcd already holds a Kubernetes cluster.
   const { all = hosts, unreached = [], hasData } = state ?? {};
   const joiningHosts = hosts.filter((each) => !hasJoined(each));
   const [firstJoining] = joiningHosts;
   if (firstJoining === undefined) return [];
   const { input } = firstJoining;
+  // The shared address of the Kubernetes API. Without one, no second control plane host can join.
   const address = findControlPlaneEndpoint(input.profile);
   const controlPlaneHost = all.find(hasJoined);
   // The shared address is on a missing host and has to move first. The command that moves it prints the join.
@@ -39,7 +41,7 @@ export function listKubeadmSteps(hosts: readonly ProgramHost[], state?: ProgramS
   const initHost = all.find((each) => isAddressOf(each, address)) ?? firstJoining;
   const init = formatInit({ file: getConfigFile(input), flags: formatIgnored([initHost]), hasData });
   // There is no `kubeadm init` command if etcd may already hold a Kubernetes cluster.
-  if (init === undefined) return listStepsWithoutHost(firstJoining, joiningHosts, unreached, hasData);
+  if (init === undefined) return listStepsInsteadOfInit(firstJoining, joiningHosts, unreached, hasData);
   const others = all.filter((each) => each !== initHost);
   return [
     ...listNetworkSteps(input),
@@ -67,7 +69,7 @@ function listNetworkSteps(input: ProgramInput): string[] {
 }
 
 /** None of the inspected hosts runs Kubernetes, but another one may. */
-function listStepsWithoutHost(
+function listStepsInsteadOfInit(
   { input }: ProgramHost,
   joining: readonly ProgramHost[],
   unreached: readonly ClientHost[],
