@@ -152,6 +152,7 @@ function SecretScreen({ question, offered, onUser }: SecretScreenProps): ReactNo
     onUser?.(user);
   };
   if (asksUser) return <UserScreen onDone={switchUser} onCancel={() => setAsksUser(false)} />;
+  // `secret.offer` is set for an optional secret, and explains that choice to the user.
   return (
     <Frame
       title={line(bold(secret.offer?.title ?? SECRET_TITLES[secret.kind]))}

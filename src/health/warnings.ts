@@ -111,6 +111,7 @@ export function listClusterWarnings(
 ): string[] {
   const { unseen, leaderId, forecast, options } = view;
   const up = members.filter((member) => member.up);
+  // The list begins with the operations that are running or unfinished.
   const warnings = describeProgress(options);
   const clusters = new Set(members.flatMap((member) => member.sample.clusterId ?? []));
   if (clusters.size > 1)
@@ -207,6 +208,7 @@ export const listAllWarnings = ({ members, remarks, release }: ClusterHealth): s
 
 /** @param key the key that opens the upgrade page; absent outside the app */
 export function formatReleaseWarning({ text, better, command, instead }: ReleaseWarning, key?: string): string {
+  // `instead` says what to do if the hosts cannot run the recommended release (`better`).
   if (instead !== undefined) return `${text} ${instead}`;
   if (key !== undefined) return t`${text} Press ${key} to upgrade.`;
   if (command !== undefined) return t`${text} To upgrade: ${command}`;

@@ -131,6 +131,7 @@ export class Login {
         return { type: 'password', username, password };
       }
       if (this.#passwordTries === 0) this.tried.push(t`password: none provided`);
+      // The user gave no password, so the remaining attempts count as used.
       this.#passwordTries = TRIES;
     }
     // Once the password attempts are used up or declined, this method would only ask for the same password again.
@@ -194,6 +195,7 @@ export class Login {
         host === hostname
           ? t`Password for ${user} on ${port === 22 ? host : endpoint}`
           : t`Password for ${user} on ${host} (${endpoint})`,
+      // With this callback, the prompt offers to install an SSH key. That helps only if the host accepts keys.
       ...(answerKeyOffer && this.#methods.includes('publickey') && { answerKeyOffer }),
     };
     this.#password = await this.#pauseTimeout(async () => {
@@ -206,7 +208,10 @@ export class Login {
     return this.#password;
   }
 
-  /** The password of one host can be offered for the next one only after the first login has ended. */
+  /**
+   * Joins the queue of logins with this user name, and holds up the later ones until this login has ended. Only then is
+   * its password known to be right, so that it can be offered for the next host.
+   */
   #waitForTurn(): Promise<void> {
     this.#passwordTurn ??= new Promise((begin) => {
       void this.#prompter.searchInTurn(this.#account, () => {
@@ -263,9 +268,8 @@ export class Login {
             kind: 'keyboard-interactive' as const,
             prompt: `${this.#target.host}: ${text}${instructionsText}`,
           };
-          answers.push(
-            (await this.#pauseTimeout(() => this.#prompter.oneTimeSecret(question, this.#keyboardTries > 1))) ?? '',
-          );
+          const isRetry = this.#keyboardTries > 1;
+          answers.push((await this.#pauseTimeout(() => this.#prompter.oneTimeSecret(question, isRetry))) ?? '');
         }
       }
       // Without an answer there is no second attempt, which could count towards a lockout.

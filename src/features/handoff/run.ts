@@ -58,6 +58,7 @@ export async function runHandoff(
   options: HandoffOptions,
 ): Promise<number> {
   assertOptionsFit(kind, options);
+  // dns has neither --disconnect nor --hosts. Excluding it here only narrows the type of `kind`.
   if (options.disconnect !== undefined && kind !== 'dns') {
     // `--disconnect` without a value is `true`, and means all of the program's hosts.
     const hosts = options.disconnect === true ? undefined : options.disconnect;

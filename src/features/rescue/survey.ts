@@ -56,7 +56,8 @@ export async function surveyHosts(
   const errors = new Map(
     [...transportsOrErrors].filter((entry): entry is [string, WizardError] => entry[1] instanceof WizardError),
   );
-  // Without a review of the plan, a missing host is left out only if `--without` names it.
+  // Without a review of the plan, an unreachable host is left out only if `--without` names it.
+  // `what` is absent for a host that merely did not answer.
   const unreachableHosts = toUnreachableHosts(errors).flatMap(({ host, what: loginProblem, isWithheld }) => {
     // The wizard does not log in to a withheld host, such as a stolen one. That case is reported below.
     if (isWithheld) return [];
@@ -135,12 +136,13 @@ export async function assertRescueNeeded(
   const changed = disks.flatMap(({ host, isChanged }) => (isChanged ? host : []));
   const intact = withData.filter((host) => !changed.includes(host));
   const decision = await inspectMembers(rescue, transports, { gone, intact, changed });
-  // `members` are those that have the quorum, or could form it.
-  const { verdict, members } = decision;
+  // Unless the cluster has a quorum, `members` are those that may still be there with their data. A host that takes no
+  // part is among them only if its etcd answered.
+  const { verdict, members: remainingMembers } = decision;
   // `--over` names the cluster, to confirm a rescue although most members may still have their data.
   const isForcedByUser = verdict === 'may-form-quorum' && rescue.options.over !== undefined;
   if (verdict === 'needed' || isForcedByUser)
-    return { gone, withData, changed, answering: gone.filter((host) => members.includes(host)) };
+    return { gone, withData, changed, answering: gone.filter((host) => remainingMembers.includes(host)) };
   await dropRecord(rescue);
   throw createRefusal(rescue, { ...decision, transports, gone, intact, changed });
 }
@@ -169,9 +171,9 @@ function inspectDisks({ loaded, wanted, run }: Rescue, transports: Transports, i
 }
 
 /**
- * Collects the evidence for `decideOnRescue`. It asks the members from this computer, and dials the missing ones from each
- * remaining host as well.
- * @returns the decision, and as `outOfReach` the missing hosts whose etcd does not answer this computer
+ * Collects the evidence for `decideOnRescue`. It asks the members from this computer, and dials the `gone` ones from
+ * each remaining host as well.
+ * @returns the decision, and as `outOfReach` the `gone` hosts whose etcd does not answer this computer
  */
 async function inspectMembers(
   { loaded: { profile }, state, run: { signal } }: Rescue,
@@ -181,10 +183,10 @@ async function inspectMembers(
   const members = listMembers(profile);
   const access = await readMemberAccess(profile, state);
   const unchangedMembers = members.filter(({ name }) => !changed.includes(name));
-  const missingMembers = members.filter(({ name }) => gone.includes(name));
+  const goneMembers = members.filter(({ name }) => gone.includes(name));
   const [health, dials] = await Promise.all([
     access && sampleCluster({ members: unchangedMembers, ...access, transports }),
-    gatherDials({ members: missingMembers, credentials: access?.credentials ?? {}, via: transports, signal }),
+    gatherDials({ members: goneMembers, credentials: access?.credentials ?? {}, via: transports, signal }),
   ]);
   // `decideOnRescue` does not count a host as remaining if it has an `sshError` and no dial reaches its etcd, or if it
   // has no data of the old cluster (`isReinstalled`).

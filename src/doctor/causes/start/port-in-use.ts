@@ -26,14 +26,14 @@ const NOT_PUBLISHED = /^created|already (?:allocated|in use)/;
 /** Another program listens on etcd's port: seen on the host, or by a dial that succeeds while etcd is stopped. */
 const detectPortInUse = forEachUrl(LISTEN_FLAGS, ({ url, parts: listenUrl, setting, member }, { dials }) => {
   const { name, host, facts, process, notRunning, container } = member;
-  const parts = listenUrl && container?.network ? findPublished(listenUrl, container.network) : listenUrl;
+  const urlOnHost = listenUrl && container?.network ? findPublished(listenUrl, container.network) : listenUrl;
   // A running etcd has its ports.
-  if (parts === undefined || (process !== undefined && notRunning === undefined)) return undefined;
+  if (urlOnHost === undefined || (process !== undefined && notRunning === undefined)) return undefined;
   // Docker's or Podman's own helpers hold a published port while the container restarts, which is no conflict.
   if (container?.network && !NOT_PUBLISHED.test(notRunning?.said ?? '')) return undefined;
   // A dial's `stage` is where it ended. Any stage after dns and tcp means that something accepted the connection.
   const acceptedDial = dials.find(
-    (dial) => dial.to === name && !['dns', 'tcp'].includes(dial.stage) && leadsTo(dial.url, parts),
+    (dial) => dial.to === name && !['dns', 'tcp'].includes(dial.stage) && leadsTo(dial.url, urlOnHost),
   );
   // The host's listeners are unknown (no `facts`), so the accepted connection is the only evidence.
   if (acceptedDial !== undefined && notRunning !== undefined && host !== undefined && facts === undefined)
@@ -41,7 +41,7 @@ const detectPortInUse = forEachUrl(LISTEN_FLAGS, ({ url, parts: listenUrl, setti
       text: t`${acceptedDial.url} accepts connections although etcd is not running: another program is using the port in ${formatSetting(setting)}`,
     };
   const holder = facts?.listeners.find(
-    ({ port, address }) => String(port) === parts.port && isReachableAt(address, parts.host),
+    ({ port, address }) => String(port) === urlOnHost.port && isReachableAt(address, urlOnHost.host),
   );
   if (holder === undefined) return undefined;
   const { process: program = t`another program`, pid, address, port } = holder;
@@ -108,7 +108,7 @@ const FAILS_TO_START =
 const isFailedServiceStart = ({ raw, program }: LogLine): boolean =>
   program !== 'container' && FAILS_TO_START.test(raw);
 
-/** What holds the ports: a container, or a process that listens there. */
+/** Finds a running etcd in pasted command output: a container of etcd, or an etcd process on the default ports. */
 const findPortHolder = ({ containers = [], listeners = [] }: Printed): string | undefined =>
   containers.find(({ isRunning }) => isRunning)?.name ??
   listeners.flatMap(({ process, pid, port }) =>
@@ -174,6 +174,7 @@ export const portInUse: Cause = {
   ],
   commands: [
     'sudo ss -ltnp',
+    // `unit` is empty without systemd, which leaves this command out.
     ({ unit }) => unit && 'systemctl status --no-pager {pid}',
     // Lists all services for etcd on the host.
     ({ all }) => all,

@@ -62,6 +62,7 @@ export function setValues(
   for (const [role, text] of values) {
     const keys = rules.settings[role];
     const key = chooseKey(section, keys);
+    // `findField` skips a setting with an empty value. Such a setting is filled in rather than added a second time.
     const field = findField(section, keys) ?? section.fields.findLast((each) => each.key === key);
     const value = field?.values[0];
     if (value?.text === text) continue;
@@ -71,6 +72,7 @@ export function setValues(
     // `rewrite` handles the settings that can only be written together, such as positional arguments.
     if (key !== undefined && section.rewrite?.keys.includes(key)) rewritten.push([key, text]);
     else if (isNarrow && field?.isInherited) added.push([field.key, text]);
+    // An inline value, such as PEM text, cannot be replaced by a path.
     else if (field && value && !isInline(value.text)) splices.push(replaceValue(source, field, value, text));
     else if (key !== undefined && field === undefined) added.push([key, text]);
     else return undefined;
@@ -98,10 +100,11 @@ function placeFiles({ section, rules, limits }: ConnectionSettings, change: Clie
     const path = change[role];
     if (path === undefined) continue;
     const certificate = change.certificate ?? findField(section, rules.settings.certificate)?.values[0]?.text;
+    // Such a program looks for the key in the certificate file, and then at that path with ".key" appended.
     if (role === 'key' && limits.readsKeyBesideCertificate && [certificate, `${certificate}.key`].includes(path))
       continue;
-    const inside = container && followMounts(container.mounts, path, 'host');
-    values.push([role, inside ?? path]);
+    const pathInContainer = container && followMounts(container.mounts, path, 'host');
+    values.push([role, pathInContainer ?? path]);
   }
   return values;
 }
@@ -131,9 +134,11 @@ export function planMounts(connection: ConnectionSettings, change: ClientChange)
   if (container === undefined || paths.length === 0) return [];
   // A mount within another one hides its files, or keeps the container from starting.
   const isWithin = (path: string, folder: string) => `${path}/`.startsWith(posix.join(folder, '/'));
+  // `inside` is empty for a mount whose path in the container could not be read.
   const overlaps = container.mounts.some(({ inside }) =>
     paths.some((path) => inside !== '' && (isWithin(path, inside) || isWithin(inside, path))),
   );
+  // `container.mount` returns the splices that add mounts. It is absent unless all present mounts are known.
   return overlaps ? undefined : container.mount?.(paths);
 }
 
@@ -159,7 +164,8 @@ function planAddress(
   }
   if (scheme === undefined || endpoint.url.startsWith(`${scheme}:`)) return addressChange;
 
-  // A `hosts` setting takes no scheme, so the scheme has to go into a setting of its own.
+  // A `hosts` setting takes no scheme, so the scheme has to go into a setting of its own. If the program has no such
+  // setting, no scheme is written, and the program has to infer the right one, for example from its TLS files.
   const isHostOnly = settings.hosts?.includes(address.field.key);
   const writtenScheme = isHostOnly && !settings.scheme ? undefined : scheme;
   if (connection.getScheme(writtenScheme, change) !== scheme) return undefined;

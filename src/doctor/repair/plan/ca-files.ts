@@ -48,15 +48,16 @@ export function planCaFiles(change: MemberChange, authorities: Authorities, clus
     // Ports that need the same CA can share one file.
     const sharing = faultyPorts.filter((each) => getCa(each) === ca);
     const isAlsoClientCaFile = file !== undefined && file.path === member.files['client-ca']?.path;
-    const keepsAll = port === 'client' || (isAlsoClientCaFile && sharing.includes('client'));
-    const content = listContent(change.trusts[port] ?? [], { ca, keepsAll }, cluster);
+    const verifiesClients = port === 'client' || (isAlsoClientCaFile && sharing.includes('client'));
+    const content = listContent(change.trusts[port] ?? [], { ca, keepsAll: verifiesClients }, cluster);
     assignFile(change, role, provideCa(change, port, { ca, content, sharing }, cluster));
     // `faults` decides which findings count as fixed by this change (`REPAIRED` in causes.ts).
     change.faults.add('trust').add('file');
     if (change.trusts[port]?.some((each) => !isValid(each, cluster.now))) change.faults.add('dates');
     // A member that only gains a CA still accepts its peers.
     const keepsPeers = change.trusts[port]?.some((each) => isValid(each, cluster.now) && isSameCa(each, ca));
-    // If the member's present file rejects its peers, it stays disconnected until it restarts with the new one.
+    // A file that rejects the peers disconnects the member until it restarts with the new one. If its process started
+    // before the file went bad, it is not cut off, but may refuse new connections (`refusesPeers`).
     if (port === 'peer' && !(keepsPeers && file && isLoadable(file))) {
       markCutOff(change, file);
       change.refusesPeers = member.peerUrl?.startsWith('https:') === true;
@@ -94,8 +95,8 @@ function needsCa(change: MemberChange, port: Port, ca: StoredCertificate | undef
   if (file === undefined) {
     // The member is known to reject a CA. Its client port needs a CA file only if it asks clients for certificates.
     if (hasFinding(cluster, 'wrong-ca', member)) return port === 'peer' || isFlagOn(member, 'client-cert-auth');
-    // Without a CA file, a member that uses https without errors must be finding the CA in the system's store. That cannot be concluded for a member
-    // that is stopped or uses http.
+    // Without a CA file, a member that uses https without errors must be finding the CA in the system's store. That
+    // cannot be concluded for a member that is stopped or uses http.
     const isUntested = member.process === undefined || member.peerUrl?.startsWith('http:') === true;
     // Go checks names before the CA, so a wrong name hides a complaint about the CA.
     const mayHideComplaint =
@@ -153,7 +154,8 @@ function provideCa(
 
   const old = member.files[role];
   const oldCas = readCertificates(old, member.name);
-  // A file with the wrong CA is overwritten only if a member has the right CA at the same path. Otherwise it is probably another program's.
+  // A file with the wrong CA is overwritten only if a member has the right CA at the same path. Otherwise it is
+  // probably another program's.
   const isUsualPath = evidence.members.some(
     ({ files }) => files[role]?.path === old?.path && hasOnly(files[role], [ca]),
   );
@@ -162,9 +164,9 @@ function provideCa(
   const canReplace = old !== undefined && (isUsualPath || isOfThisCluster) && canOverwrite(change, old, roles);
   const name = labelCa(evidence, ca);
   const consent = { kind: 'shared-ca' as const, path: old?.path ?? '', subject: name };
-  // A file that other programs may use is overwritten only with the user's consent. `spares` is its path if it has to stay.
-  const spares = canReplace && isShared(old) && !hasConsent(change, consent, cluster) ? old.path : undefined;
-  const isReplaced = canReplace && spares === undefined;
+  // A file that other programs may use is overwritten only with the user's consent.
+  const sparedPath = canReplace && isShared(old) && !hasConsent(change, consent, cluster) ? old.path : undefined;
+  const isReplaced = canReplace && sparedPath === undefined;
   const sameInstallation = installations.find(
     ({ certificates }) => identifyContent(certificates) === identifyContent(content),
   );
@@ -174,7 +176,7 @@ function provideCa(
   // A first CA file for both ports is named "ca". Any other is named after its role, such as "peer-ca".
   const newFileName = sharing.length > 1 && installations.length === 0 ? 'ca' : role;
   const target = isReplaced ? old : chooseNewFile(member, newFileName, cluster);
-  installations.push({ target, certificates: content, isShared: isShared(target), spares });
+  installations.push({ target, certificates: content, isShared: isShared(target), spares: sparedPath });
   let text = t`Install the renewed CA ${name} as ${target.path}. Every client needs it as its new CA file.`;
   if (move && isMoving(cluster, ca)) text = t`Add the CA ${labelCa(evidence, move.successor)} to ${target.path}.`;
   else if (isContentValid) text = t`Install the cluster’s CA ${name} as ${target.path}.`;

@@ -114,6 +114,7 @@ export async function createRootLogin(): Promise<Buffer> {
     validityDays: 200 * 365,
     now: 0,
   });
+  // read-login.sh reads the certificate and the key from standard input, each up to an empty line.
   return Buffer.from(`${certificatePem.trim()}\n\n${keyPem.trim()}\n\n`);
 }
 
