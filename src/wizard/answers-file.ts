@@ -189,7 +189,8 @@ function findUnaskedAnswers(
     }
     // After a rejected answer it is unknown which questions would have been asked. An empty value is not an answer.
     if (earlierProblems.length > 0 || toAnswerText(value, question.kind) === '') return [];
-    const [choice] = findEnablingChoices(question, answers, 1) ?? [];
+    const maxChoices = 1;
+    const [choice] = findEnablingChoices(question, answers, maxChoices) ?? [];
     const condition = choice === undefined ? '' : t`, only with ${choice.id}: ${choice.value}`;
     return [{ where, expected: t`This question does not apply with these answers${condition}.` }];
   });

@@ -48,7 +48,7 @@ const NOTHING_CHANGED: ReadonlySet<WizardError['code']> = new Set([
   'waiting',
 ]);
 
-/** A cluster to inspect and fix: over SSH, or the embedded one of `try`. */
+/** A cluster to inspect and fix: one with a profile (`isSaved`), over SSH, or the embedded one of `try`. */
 export interface FixTarget extends Omit<FixLimits, 'tried'> {
   /** @param before an earlier inspection: only its failed checks are repeated */
   inspect(before?: InspectOptions['before']): Promise<Inspection>;

@@ -123,20 +123,23 @@ class Troubleshooter {
         return confirmAction(io, question);
       },
     };
+    // Whether the last task was to check a cluster that the user named, rather than to test a client.
     let isOtherCluster = false;
     const code = await askQuestions(io, step, job, (task) => {
       isOtherCluster = 'check' in task;
       return 'check' in task ? this.#check(task.check) : this.#test(task);
     });
-    // A member's own fault keeps its exit code. Log lines about a rejected client do not, because the client's result
-    // replaces them.
-    return members === undefined || isOtherCluster || isSound(members) ? code : undefined;
+    // If the checked members have a fault of their own, their exit code stands. Log lines about a rejected client are
+    // no such fault, because the client's result replaces them.
+    const keepsMembersCode = members !== undefined && !isOtherCluster && !isSound(members);
+    return keepsMembersCode ? undefined : code;
   }
 
   /** Checks the cluster that the user has named. @returns the exit code; undefined to ask for another login */
   async #check(target: ClusterTarget): Promise<number | undefined> {
     if ('profile' in target) return this.checkProfile(target.profile);
     const io = this.#io;
+    // `instance` selects an etcd on the hosts of the command line, so it does not apply to the cluster named now.
     const options = { ...this.#options, instance: undefined };
     const logins = splitSshHosts(target.ssh);
     if (logins.length === 0) return this.#checkThisComputer(target, options);
@@ -171,6 +174,7 @@ class Troubleshooter {
     ask: askAboutMismatch,
   }: Exclude<GuideTask, { check: unknown }>): Promise<number | GuideStep | undefined> {
     const io = this.#io;
+    // `followClient` would take the first `ssh` login for the client's host, but these logins are for members.
     const options = { ...this.#options, ssh: [] };
     const test = async () => {
       const target = await toClientTarget(io, request);

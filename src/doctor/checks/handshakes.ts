@@ -167,7 +167,7 @@ export const listCommonServerCas = memoize((evidence) =>
   ),
 );
 
-/** @returns the CAs of most members, if they have not signed this member's server certificate */
+/** @returns the CAs of most members, if all are of one cluster and those CAs have not signed this certificate */
 function findRejectingCas(
   evidence: Evidence,
   member: MemberEvidence,
@@ -182,9 +182,7 @@ function findRejectingCas(
   return { label: formatFile(first, host), path, host, pem: toCertificatePem(...cas), certificates };
 }
 
-/**
- * This computer verifies the member's server certificate, and the member verifies this computer's client certificate.
- */
+/** This computer verifies the member's server certificate, and the member this computer's client certificate. */
 function simulateClientPort(evidence: Evidence, member: MemberEvidence): Handshake[] {
   const handshakes: Handshake[] = [];
   const presented = findServerCertificate(evidence, member, 'client');
@@ -317,7 +315,10 @@ export const collectCertificates = memoize((evidence: Evidence): CertificateSour
   return [...ofClient, ...ofMembers, ...evidence.dials.flatMap((dial) => toPresentedSource(dial, dial.to) ?? [])];
 });
 
-/** Every dial got as far as its certificate allows, and both sides accept each other's certificate. */
+/**
+ * Both sides accept each other's certificate, and every dial succeeded. A dial that presented no certificate (`none`)
+ * need only have completed the handshake.
+ */
 export function isConnectionAccepted(
   evidence: Evidence,
   { from, to, port }: Pick<DialEvidence, 'from' | 'to' | 'port'>,
@@ -340,6 +341,7 @@ export function isConnectionAccepted(
 export const isFromController = ({ from }: DialEvidence): boolean => isController(from);
 
 export function formatRefusal({ presented, trusted, verifier, now }: Handshake, { message }: VerifyProblem): string {
+  // No CA file was given for this computer, so `findRejectingCas` has taken the CAs from a member's host.
   if (verifier === CLIENT && trusted !== undefined && trusted.host !== CLIENT)
     return t`${presented.label} is rejected by clients that trust ${trusted.label}, which fits most members: ${message}`;
   return t`${presented.label} is rejected by ${formatSide(verifier)}${trusted ? t`, which trusts ${trusted.label}` : ''} (its clock: ${formatTime(now)}): ${message}`;

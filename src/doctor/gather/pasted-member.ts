@@ -41,8 +41,8 @@ interface HostContext {
 }
 
 /**
- * Guard: a pasted command stands for a member only if the host shows none, so no etcd runs there and no service is set
- * up for one. Every inspection without a profile passes here.
+ * Takes a pasted command for a member only if the host shows none: no etcd runs there, and no service is set up for
+ * one. Every inspection without a profile relies on this function for that guard.
  */
 export async function findPastedMember(pasted: PastedText, context: HostContext): Promise<PastedMember | undefined> {
   const { transport, facts, found, signal, gap } = context;
@@ -60,6 +60,7 @@ export async function findPastedMember(pasted: PastedText, context: HostContext)
   const starts = readPastedStarts(pasted.text, { hostname: facts.hostname, findHome: (user) => homes.get(user) });
   const start = await chooseStart(starts, pasted, remote, context);
   if (start === undefined) return undefined;
+  // `unknown` is a variable, or a "…", that stands in the command in place of a value.
   if (start.unknown !== undefined) {
     gap(t`the pasted settings, because the text does not show the value of ${start.unknown}`);
     return undefined;
@@ -78,6 +79,7 @@ export async function findPastedMember(pasted: PastedText, context: HostContext)
   return undefined;
 }
 
+/** Limits the home folders that an untrusted text can have looked up on the host. */
 const MAX_USERS = 3;
 const PASTED_YAML = 'etcd.yaml';
 
@@ -174,14 +176,14 @@ function toFlags(yaml: string): string[] {
  */
 export function markAsPasted(member: MemberEvidence, start: ManualStart): void {
   const { dataDir, files, facts } = member;
-  const { owner = facts?.user } = files['server-key'] ?? files['peer-key'] ?? {};
-  // Without data, the start is the first. It is assumed to be the login's, unless another account owns the key.
-  const firstUser = owner === facts?.user ? owner : undefined;
-  const user = start.user ?? (dataDir?.hasWal ? dataDir.writtenBy?.user : firstUser);
-  // Existing data must not meet another version: the account's PATH may have another etcd than the known one.
+  const { owner: keyOwner = facts?.user } = files['server-key'] ?? files['peer-key'] ?? {};
+  // A member without data has never run. The SSH login is assumed to start it, unless another account owns the key.
+  const firstStartUser = keyOwner === facts?.user ? keyOwner : undefined;
+  const user = start.user ?? (dataDir?.hasWal ? dataDir.writtenBy?.user : firstStartUser);
+  // The account's PATH may lead to another version of etcd, which must not open existing data. So the path is named.
   const program = dataDir?.hasWal && start.program === 'etcd' ? (facts?.etcd?.path ?? 'etcd') : start.program;
   member.manualStart = { ...start, program, user };
   // New files need an owner even if the account is unknown. stat prints UNKNOWN for a user ID without a name.
   // `said` is empty, because no service manager reports a state.
-  member.notRunning = { manager: BY_HAND, said: '', user: user ?? (owner === 'UNKNOWN' ? 'root' : owner) };
+  member.notRunning = { manager: BY_HAND, said: '', user: user ?? (keyOwner === 'UNKNOWN' ? 'root' : keyOwner) };
 }

@@ -29,7 +29,7 @@ import {
 import { isUnconnected } from '../network/shared.ts';
 import { type Cause, type Check, ifContainer } from '../types.ts';
 
-/** Loopback listeners count only if there are no others. */
+/** Whether all of the member's client listeners use http. Loopback listeners count only if there are no others. */
 const servesPlainHttp = (member: MemberEvidence): boolean => {
   const urls = getSettingUrls(member, 'listen-client-urls');
   const outside = urls.filter(({ host }) => !isLoopback(host));
@@ -141,7 +141,7 @@ const detectAdvertisedContainerAddress = forEachMember((member, { members, dials
 const isOnOtherHost = (other: MemberEvidence, { host, addresses }: MemberEvidence): boolean => {
   const peerHost = other.peerUrl === undefined ? undefined : parseUrl(other.peerUrl)?.host;
   if (other.host !== undefined) return other.host !== host;
-  // Without an SSH host to compare, only a peer URL with a foreign IP address counts.
+  // Without an SSH host to compare, only a peer URL with a foreign IP address counts. A letter marks a host name.
   return peerHost !== undefined && !isLoopback(peerHost) && !addresses.includes(peerHost) && !/[a-z]/i.test(peerHost);
 };
 
@@ -258,6 +258,8 @@ export const advertisedClientUrlWrong: Cause = {
   confusedWith: { 'http-to-tls-port': t`If the endpoint itself starts with http://, correct the endpoint.` },
   // `blames` is the host at fault: `other` is the other end of the logged connection, and `nobody` means unknown.
   patterns: [
+    // The first two: a member is listed with http, but answers with TLS. A TLS alert begins with the bytes 15 03:
+    // failed to check the health of member 3 on http://10.0.0.11:2379: … malformed HTTP response "\x15\x03…"
     {
       match: /failed to check the health of member \S{1,40} on http:.{0,300}malformed HTTP/,
       certainty: 'proved',
@@ -281,6 +283,7 @@ export const advertisedClientUrlWrong: Cause = {
       blames: 'other',
       when: ({ target = '' }) => !/^(?:0\.0\.0\.0|\[::\])?(?::|$)/.test(target),
     },
+    // The user typed only remote endpoints, so the refused loopback address came from the member list.
     { match: /(?:127\.0\.0\.1|localhost|::1).{0,400}refused/, blames: 'other', when: ifText(namesOnlyRemoteEndpoints) },
     { match: /advertise client URLs are not set/, on: 'text' },
     { match: /cluster has no published client endpoints/, blames: 'nobody' },

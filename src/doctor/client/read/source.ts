@@ -27,7 +27,7 @@ export interface ReadOptions {
   knownOnly?: boolean | undefined;
   /** Detects a file's role from its content, for files whose setting name is ambiguous. */
   findRole?(path: string): ClientFileRole | undefined;
-  /** The further files that have been requested so far. */
+  /** The "further files", by path: those besides the given one that readers have asked for with `requestFile`. */
   files?: ReadonlyMap<string, FileText>;
   requestFile?(path: string): void;
   /** Asks the host for a value that `ClientHost.findValue` knows, or for `~` of the account that runs the script. */
@@ -57,16 +57,21 @@ export interface Source extends ReadOptions {
   launcher?: Source;
 }
 
-/** The program refuses something (`refused`), does not get it (`lost`), or the doctor cannot see it. See notes.ts. */
+/** A reader's remark about one place in the text. notes.ts turns it into a fault or a gap of the report. */
 export interface Note {
+  /**
+   * `refused`: the program rejects what stands here. `lost`: a setting does not reach the program as written.
+   * `unseen`: the doctor cannot check it.
+   */
   kind: 'refused' | 'lost' | 'unseen';
   /** The offset in the source's text that the note is about. */
   at: number;
   /** The sentence for the report. */
   fact: string;
   id?: CauseId;
+  /** For a construct that the reader does not follow: what it can change. */
   doubt?: Doubt | undefined;
-  /** The setting's name. Present only if the correction shows no value, which might be a secret. */
+  /** The setting's name. Set only if the correction changes just that name, and so cannot show a secret value. */
   name?: string;
   splices?: Splice[] | undefined;
   edits?: Edit[] | undefined;
@@ -207,7 +212,7 @@ export interface Section {
   shared?: { fields: Field[]; warning: string };
   /** For settings that are written together, such as positional arguments. Takes the place of `add`. */
   rewrite?: { keys: string[]; write(settings: SettingPair[]): Splice[] | undefined };
-  /** Where this connection differs from its row. */
+  /** Where this connection differs from its program's rules in the table of clients. */
   rules?: Partial<Rules>;
   /** Present if the program runs in a container. */
   container?: Container | undefined;

@@ -81,6 +81,7 @@ function listIssuingCas(
   return [authority, ...leaves.flatMap((leaf) => findChain(leaf, [authority], listCas(context.evidence)) ?? [])];
 }
 
+/** The requirements of the client port. Its only verifier stands for all clients. */
 function listServerRequirements({ member }: MemberChange, context: Context): Requirements {
   const { evidence, authorities } = context;
   const { servers: serverCa, clients: clientCa } = authorities;
@@ -91,14 +92,15 @@ function listServerRequirements({ member }: MemberChange, context: Context): Req
   const hasFailingGateway = hasFinding(context, gatewayCause, member) || faults.some(({ id }) => id === gatewayCause);
   const dialedNames = faults.flatMap(({ probe }) => probe.endpoint.name ?? []);
   const testedClientCas = readCertificates(evidence.client?.ca, CLIENT);
-  const trusted = evidence.client?.ca ? testedClientCas : listCommonServerCas(evidence);
-  const accepted = [...listServerCas(testedClientCas, context), ...trusted];
+  // Without a CA file of a client, clients are assumed to trust the CAs that fit most members.
+  const trustedNow = evidence.client?.ca ? testedClientCas : listCommonServerCas(evidence);
+  const trustedNowOrExpected = [...listServerCas(testedClientCas, context), ...trustedNow];
   const isExpiredWithoutKey = (ca: StoredCertificate) => isMoving(context, ca) && !isValid(ca, context.now);
   return {
     names: [...getClientUrls(evidence, member).map(({ host }) => host), ...dialedNames],
     usefulNames: urls.map(({ host }) => host),
     usages: hasFailingGateway ? ['serverAuth', 'clientAuth'] : ['serverAuth'],
-    verifiers: serverCa === undefined ? [] : [accepted.filter((ca) => !isExpiredWithoutKey(ca))],
+    verifiers: serverCa === undefined ? [] : [trustedNowOrExpected.filter((ca) => !isExpiredWithoutKey(ca))],
     authority: serverCa ?? clientCa,
   };
 }
@@ -132,8 +134,8 @@ function listPeerRequirements(change: MemberChange, context: Context): Requireme
   const others = changes.filter((each) => each.member !== member);
   const verifiers = others.flatMap(({ trusts }) => (trusts.peer ? [trusts.peer] : []));
   const dialedNames = others.flatMap((other) => getPeerUrls(other.member, member)).map(({ host }) => host);
-  // Peers also check the connection's source address against the certificate. Their rejections apply only while the
-  // same file stays in use.
+  // Peers also check the connection's source address against the certificate. The sources that they reject now
+  // count only if the repair keeps this certificate file.
   const keepsVerifiedCertificate = verifiers.length > 0 && filesAfterRepair['peer-cert'] === member.files['peer-cert'];
   return {
     names: [
