@@ -61,10 +61,13 @@ export function planCluster(input: PlanInput, operation: OperationPlan = {}): Pl
   };
   // Every plan passes these guards, also one that an operation has built itself.
   const safePlan = refuseIfUnsafe(cluster, planWithSkipped);
-  // If the plan follows the profile, the preflight checks have decided which etcd a stopped member may start.
+  // A replay's preflight checks decide which etcd version a stopped member may start with, so `checkNextStarts` accepts
+  // another version there. It does not for an operation that replaces the plan, or a renewal of certificates.
   const followsProfile = !operation.replace && !isRenewal(input);
-  const planWithSafeStarts = withFallbacks(cluster, checkNextStarts(cluster, safePlan, { followsProfile }));
-  return withOutages(cluster, checkQuota(cluster, planWithSafeStarts));
+  const planWithSafeStarts = checkNextStarts(cluster, safePlan, { followsProfile });
+  // A fallback says whether a member that does not come back may be started with its previous settings.
+  const planWithFallbacks = withFallbacks(cluster, planWithSafeStarts);
+  return withOutages(cluster, checkQuota(cluster, planWithFallbacks));
 }
 
 /** The values that this run decides, and that later runs reuse. */
@@ -114,7 +117,7 @@ function planSteps(
   operation: OperationPlan,
   requests: RequestPlan | undefined,
 ): Action[] {
-  const lacksCertificates = requests?.waiting !== undefined;
+  const awaitedCertificates = requests?.waiting;
   const orderedHosts = orderRestarts(cluster);
   const planHost = (view: HostView): Action[] => {
     if (requests?.isHeldBack(view.name)) return requests.actionsFor(view);
@@ -125,13 +128,13 @@ function planSteps(
   return [
     // The step that begins a phase of a CA rotation, if this run does so.
     ...planPhase(input.state),
-    ...(lacksCertificates ? [] : planRaftSnapshot(cluster)),
+    ...(awaitedCertificates ? [] : planRaftSnapshot(cluster)),
     ...planController(cluster, requests),
     // The first round sets up each host. A second one switches peers from http to https, where that is needed.
     ...orderFirstRound(cluster, orderedHosts).filter(createHostFilter(cluster)).flatMap(planHost),
     // No member listens with TLS before all can dial with it.
-    ...(lacksCertificates ? [] : planSecondRound(cluster, orderedHosts)),
-    ...(lacksCertificates || isRenewal(input) ? [] : planUsers(cluster)),
+    ...(awaitedCertificates ? [] : planSecondRound(cluster, orderedHosts)),
+    ...(awaitedCertificates || isRenewal(input) ? [] : planUsers(cluster)),
   ];
 }
 
@@ -153,13 +156,13 @@ function buildPlan(input: PlanInput, cluster: ClusterView, operation: OperationP
       actions: hostsWithoutVersion.flatMap(planInstallation),
       unfinished: true,
     };
-  const missingCertificates = requests?.waiting;
+  const awaitedCertificates = requests?.waiting;
   const steps = planSteps(input, cluster, operation, requests);
   const arranged = operation.arrange?.(cluster, steps);
-  // While an external CA has yet to sign, an operation that arranges the steps gets only the signing requests and the
-  // controller's actions. For example, a member leaves only when its successor has certificates.
+  // While an external CA has yet to sign, the operation's actions are dropped, and of the replay's steps only the
+  // signing requests and the controller's remain. For example, a member stays until its successor has certificates.
   const actions =
-    missingCertificates && arranged
+    awaitedCertificates && arranged
       ? steps.filter(({ kind, host }) => kind === 'request' || host === 'controller')
       : (arranged?.actions ?? steps);
   const unwritable = listUnwritable(findings, actions);
@@ -175,6 +178,7 @@ function buildPlan(input: PlanInput, cluster: ClusterView, operation: OperationP
     };
   return {
     ...base,
+    // The operation may set any field of the plan. Only its `findings` and `actions` are rebuilt below.
     ...arranged,
     findings: flattenFindings([
       findings,
@@ -186,11 +190,11 @@ function buildPlan(input: PlanInput, cluster: ClusterView, operation: OperationP
       noteRenewals(cluster),
       warnOfOverrides(cluster),
       requests?.findings,
-      missingCertificates && noteWaiting(cluster, missingCertificates, actions),
+      awaitedCertificates && noteWaiting(cluster, awaitedCertificates, actions),
     ]),
     // A round begins when the earlier ones are done and the cluster is healthy. Most plans have only round 1.
     actions: actions.toSorted((a, b) => (a.round ?? 1) - (b.round ?? 1)),
-    ...(missingCertificates && { waiting: missingCertificates }),
+    ...(awaitedCertificates && { waiting: awaitedCertificates }),
     ...(isRenewal(input) && { renewal: true as const }),
   };
 }
@@ -201,7 +205,9 @@ function buildPlan(input: PlanInput, cluster: ClusterView, operation: OperationP
  */
 function requestsComeFirst(cluster: ClusterView, requests: RequestPlan | undefined): boolean {
   const { input, hosts, state } = cluster;
-  if (input.authority !== undefined) return state !== 'running' && requests?.waiting !== undefined;
+  const awaitedCertificates = requests?.waiting;
+  // A new or stopped cluster waits for all certificates. In a running one, the hosts that have theirs go ahead.
+  if (input.authority !== undefined) return state !== 'running' && awaitedCertificates !== undefined;
   return canNeedRequests(input.profile) && hosts.some((view) => checkHostCertificates(cluster, view).some(isDue));
 }
 
@@ -211,7 +217,7 @@ export function listLeavesToSign({ actions }: Plan): LeafSpec[] {
     if (action.kind === 'issue-client') return [action.leaf];
     return action.kind === 'files' || action.kind === 'request' ? action.leaves : [];
   });
-  // A move issues certificates twice, first with more addresses.
+  // A move to new addresses issues certificates twice, first with more addresses.
   return uniqueBy(leaves, ({ id }) => id);
 }
 
@@ -237,8 +243,8 @@ function planController(cluster: ClusterView, requests: RequestPlan | undefined)
   // The cluster's "own" CA is one that etcd-wizard creates: self-signed, or an intermediate below an external CA.
   const hasOwnCa = hasOwnAuthority(input.profile);
   const missingCas = anchors.filter((anchor) => input.state.ca[anchor] === undefined);
-  // An adopted cluster without TLS gets its CA from its first replay, not from another operation. `former` marks a
-  // member that still has its original setup.
+  // An adopted cluster without TLS gets its CA when its members are converted, and an operation that does only its own
+  // work leaves that to a replay. `former` marks a member that still has its original setup.
   if (missingCas.length > 0 && postponesOtherWork(input) && cluster.hosts.some(({ former }) => former)) return [];
   const clientActions = requests?.controllerActions ?? planClients(cluster);
   if (missingCas.length === 0) return clientActions;
@@ -275,8 +281,9 @@ function describeNewCas(anchors: readonly string[], parent: string | undefined):
 }
 
 /**
- * Selects the hosts that the run may change. Usually that is all of them. A member change touches only the joining
- * hosts while adopted members still have their original setup, or while a move to new addresses is unfinished.
+ * Selects the hosts that the run may change. Usually that is all of them. It is only the joining hosts, if any, when:
+ * - an operation that does only its own work finds adopted members that still have their original setup, or
+ * - a member change runs while a move to new addresses is unfinished.
  */
 const createHostFilter = ({ input, hosts }: ClusterView) => {
   const { allowed } = input;

@@ -17,7 +17,8 @@ const PUBLIC_VALUES: readonly RegExp[] = [
   /-(?!\S)/,
   // The start of an object or a list.
   /[{[](?:$|[\s"'{])/,
-  // A value of etcd's --auth-token, or a word for "none" or "not".
+  // A value of etcd's --auth-token, or a word for "none". `не` is Russian for "not", as in the program's own
+  // message "пароль: не указан" (password: not given).
   /jwt,|(?:simple|null|nil|true|false|none|не)(?![\w-])/,
   // The path of a file.
   /~\/|\/(?:etc|run|var|home|root|opt|tmp|usr|mnt|srv|data|dev|proc|vault)\//,
@@ -27,7 +28,10 @@ const PUBLIC_VALUE = new RegExp(`^(?:${PUBLIC_VALUES.map(({ source }) => source)
 /** Limit for a YAML value that spans several lines, in characters. */
 const LONGEST_BLOCK = 10_000;
 /**
- * Matches the text before `token` in a profile's `etcd:` section, in flow or block style. That cluster token is public.
+ * Matches the text before `token` in a profile's `etcd:` section. That cluster token is public. After `etcd:` at the
+ * start of a line comes one of:
+ * - Flow style: a `{` that is still open on this line, as in `etcd: { version: 3.6.4, `.
+ * - Block style: an optional comment, lines that are empty or indented, and last a space, tab, `{` or `,`.
  */
 const PROFILE_TOKEN = /(?:^|[\r\n])etcd:[ \t]*(?:\{[^\r\n}]*|(?:#[^\r\n]*)?(?:[\r\n](?:[ \t][^\r\n]*)?)*[ \t{,])$/;
 /** Two words in a row are a sentence rather than a value: "an invalid token: the member …". */
@@ -58,6 +62,7 @@ export function hideNamed(text: string, placeholder: string): string {
 
 /** Where the value after a secret's name starts; undefined if no separator follows the name. */
 function findValueStart(text: string, nameStart: number, nameEnd: number): number | undefined {
+  // The name may be the end of a longer flag, as `token` is in `--vault-token`.
   const isFlag = /(?:^|[\s"'[,])--?[\w-]{0,40}$/.test(text.slice(Math.max(0, nameStart - 44), nameStart));
   for (const pattern of isFlag ? [ASSIGNMENT, FLAG_SEPARATOR] : [ASSIGNMENT]) {
     pattern.lastIndex = nameEnd;
@@ -87,6 +92,7 @@ function measureBlock(text: string, nameStart: number, start: number): [from: nu
     if (!isIndented || isCollection) break;
     to = end + 1;
   }
+  // The value starts behind the first line's indentation, and ends before the last line break, which `to` has passed.
   return to === from ? undefined : [from + text.slice(from).search(/\S/), Math.min(to - 1, text.length)];
 }
 
@@ -113,8 +119,10 @@ function measureValue(text: string, start: number, isSettingLine: boolean): [fro
  */
 function endsBareValue(text: string, at: number, isSettingLine: boolean): boolean {
   const [character = '', next = ''] = text.slice(at, at + 2);
-  // In a setting's line a value may contain spaces, and only a comment ends it.
+  // In a setting's line a value may contain spaces, so a space ends it only before a comment.
   if (/\s/.test(character)) return !isSettingLine || next === '#';
+  // An escaped quotation mark, line break or tab: the value is part of a string, such as a message in a JSON log.
   if (character === '\\') return /["'nrt]/.test(next);
+  // Punctuation ends the value in `(token=ab), …`, but belongs to it if more of the value follows, as in `token=a)b`.
   return /["',;)}\]]/.test(character) && (next === '' || /[\s"',;)}\]\\]/.test(next));
 }

@@ -46,12 +46,14 @@ function detectClusterIdMismatch(evidence: Evidence): Observation[] {
   // The bootstrap settings matter only at the first start. Members with data are compared too if a mismatch was logged,
   // because their settings may show its reason.
   const isMismatchLogged = lines.some(({ message }) => /cluster.ID mismatch/i.test(message));
-  // Joining members are left out: they take the cluster's ID, and have a longer --initial-cluster by design.
+  // Founders have no data (`isNew`). Members with --initial-cluster-state=existing (`isJoining`) are left out: they
+  // take the cluster's ID, and have a longer --initial-cluster by design.
   const foundingMembers = members.filter((member) => isNew(member) && !isJoining(member));
   const membersToCompare = isMismatchLogged ? members.filter(hasKnownSettings) : foundingMembers;
+  // `isInitialised`: the data directory has a write-ahead log. It is undefined if that is not known.
   const membersWithData = members.filter((member) => hasKnownSettings(member) && isInitialised(member) === true);
-  // No new cluster is being formed if a starting member is already listed as started (it lost its data), or lists no
-  // other member. `checkNewMember` returns a cause's id and its text.
+  // The founders form a new cluster if each lists other members, and no cluster lists it as started. A member that is
+  // listed so has lost its data, which is the cause `already-bootstrapped`. `checkNewMember` returns [cause id, text].
   const isNewCluster = foundingMembers.every(
     (member) =>
       parseInitialCluster(member).length > 1 && checkNewMember(member, evidence)?.[0] !== 'already-bootstrapped',
@@ -162,7 +164,7 @@ const AFTER_RESET: Remedy = {
     t`The server that was reset or restored is now the whole cluster and has the data. Leave it as is, and make sure it runs without --cluster-reset.`,
     t`The other servers still have the old cluster’s data. On each, one at a time: stop the service, move server/db aside (keep it until everything works) and start the service with --server. The server joins and copies the data.`,
   ],
-  commands: ['kubectl get nodes -o wide', ({ status }) => status],
+  commands: ['kubectl get nodes -o wide', (serviceCommands) => serviceCommands.status],
 };
 
 /** Each restore makes a new cluster, with an ID of its own unless the lists and the token are the same everywhere. */
@@ -209,7 +211,10 @@ const detectForcedCluster: Check = ({ lines }) => {
   };
 };
 
-/** Builds a pattern for a setting's value, whether it is given as a flag, as a variable or in a configuration file. */
+/**
+ * Builds a pattern for a setting's value, whether it is given as a flag (`--name=a`, `--name a`, `"--name", "a"`), as a
+ * variable (`ETCD_NAME=a`) or in a configuration file (`name: a`).
+ */
 const buildSettingPattern = (flag: string): RegExp =>
   new RegExp(
     String.raw`(?:(?:^|[\s"'])--?${flag}(?:[= ]|", *")|\bETCD_${flag.replaceAll('-', '_').toUpperCase()}["']?[=:] *|^["']?${flag}["']?: +)["']?(?<value>[^\s"'\\]+)`,
@@ -267,7 +272,11 @@ function buildFreshStartRemedy(
       ),
       t`Then start all members again with these commands, within one minute.`,
     ],
-    commands: [({ stop }) => stop, ({ start }) => start, 'etcdctl member list'],
+    commands: [
+      (serviceCommands) => serviceCommands.stop,
+      (serviceCommands) => serviceCommands.start,
+      'etcdctl member list',
+    ],
   };
 }
 
@@ -295,7 +304,9 @@ const detectEarlierStart: Check = inPastedText((evidence) => {
     ],
     lines: [
       ...mismatchLines,
-      ...evidence.lines.filter(({ raw, isOwn }) => isOwn !== true && FOLLOW_UP_ERROR.test(raw)),
+      ...evidence.lines.filter(
+        ({ raw, isOwn: hasEtcdLogFormat }) => hasEtcdLogFormat !== true && FOLLOW_UP_ERROR.test(raw),
+      ),
     ],
     instructions: areSettingsEqual
       ? instructions
@@ -314,6 +325,7 @@ export const clusterIdMismatch: Cause = {
       match: /cluster ID mismatch|cluster-id mismatch|mismatched cluster id/i,
       on: 'text',
       certainty: 'proved',
+      // Both ends log the mismatch, so the line does not show which member is the wrong one.
       blames: 'nobody',
     },
   ],

@@ -1,6 +1,9 @@
 /**
  * `certs revoke`: adds every known certificate of a client to the members' revocation list (CRL). The client gets a new
  * certificate, or with `--remove` leaves the profile.
+ *
+ * This file only selects the certificates and puts them in the run's state. The rest is a replay, whose plan writes the
+ * CRL for all revoked certificates in the state (`plan/revocation.ts`).
  */
 
 import { readFile } from 'node:fs/promises';
@@ -50,7 +53,7 @@ export async function buildRequest(
   { client, certificate: files = [], remove = false, dryRun }: RevokeOptions,
 ): Promise<OperationRequest> {
   const state = new ClusterState(io.paths.state, loaded.profile.name);
-  const [known, clientLog, givenCertificates, issuedCount] = await Promise.all([
+  const [savedState, clientLog, givenCertificates, issuedCount] = await Promise.all([
     state.read(),
     state.clientLog.read(),
     readCertificateFiles(files),
@@ -60,30 +63,29 @@ export async function buildRequest(
     '--certificate': files.map((file) => resolve(expandHome(file))),
     '--remove': remove,
   });
-  assertRevocable(loaded, known, givenCertificates);
-  const loggedCertificates = clientLog.filter((each) => each.client === client);
-  const knownCertificates = [...givenCertificates, ...(await findCertificates(client, known, loggedCertificates))];
-  const { revoked = [] } = known.resolved ?? {};
+  assertRevocable(loaded, savedState, givenCertificates);
+  const logEntries = clientLog.filter((each) => each.client === client);
+  const revocable = [...givenCertificates, ...(await findCertificates(client, savedState, logEntries))];
+  const { revoked: alreadyRevoked = [] } = savedState.resolved ?? {};
   const isUnknownClient =
-    knownCertificates.length + loggedCertificates.length === 0 && revoked.every((each) => each.client !== client);
+    revocable.length + logEntries.length === 0 && alreadyRevoked.every((each) => each.client !== client);
   // If the cluster exists, its members may still know the client; `settle` checks that.
-  if (isUnknownClient && known.bootstrappedAt === undefined)
+  if (isUnknownClient && savedState.bootstrappedAt === undefined)
     throw createUnknownError(loaded, command, client, clientLog);
-  // An interrupted run may have issued the replacement certificate. A resumed run spares it, unless it has left this computer.
   const isResumed =
-    known.operations?.some(({ decided }) => decided.client === client) === true ||
-    Object.values(known.requests ?? {}).some(({ resume }) => resume === command);
-  // The certificates that have left this computer.
-  const exposedFingerprints = [
-    ...givenCertificates,
-    ...loggedCertificates.filter(({ copies }) => copies.length > 0),
-  ].map((each) => each.fingerprint);
-  const toRevoke = uniqueBy(knownCertificates, ({ serial }) => serial)
-    .filter(({ serial }) => revoked.every((each) => each.serial !== serial))
+    savedState.operations?.some(({ decided }) => decided.client === client) === true ||
+    Object.values(savedState.requests ?? {}).some(({ resume }) => resume === command);
+  // The earlier run has saved its revocations, and may have issued the replacement certificate. So as not to revoke
+  // that one, a resumed run adds only certificates that have left this computer, and spares all others.
+  const exposedFingerprints = [...givenCertificates, ...logEntries.filter(({ copies }) => copies.length > 0)].map(
+    (each) => each.fingerprint,
+  );
+  const toRevoke = uniqueBy(revocable, ({ serial }) => serial)
+    .filter(({ serial }) => alreadyRevoked.every((each) => each.serial !== serial))
     .filter(({ fingerprint }) => !isResumed || exposedFingerprints.includes(fingerprint));
-  const trustedCas = known.ca.client ? inspectCertificates(known.ca.client.certificatePem) : [];
+  const trustedCas = savedState.ca.client ? inspectCertificates(savedState.ca.client.certificatePem) : [];
   const at = Date.now();
-  const certificates = toRevoke.map(({ serial, fingerprint }) => ({
+  const newCrlEntries = toRevoke.map(({ serial, fingerprint }) => ({
     serial,
     fingerprint,
     client,
@@ -93,11 +95,7 @@ export async function buildRequest(
   const currentFiles = await state.clients.read(client);
   const revokesCurrent =
     currentFiles && toRevoke.some(({ serial }) => serial === inspectCertificate(currentFiles.certPem).serial);
-  const unrevocableCount = countUnrevocable(
-    client,
-    { knownCertificates, loggedCertificates, revoked, issuedCount },
-    at,
-  );
+  const unrevocableCount = countUnrevocable(client, { revocable, logEntries, alreadyRevoked, issuedCount }, at);
   const notes = noteUnrevocable(unrevocableCount, name, client);
   if (toRevoke.length === 0 && !isResumed && !isUnknownClient)
     notes.push(t`All known certificates of ${client} are already revoked.`);
@@ -109,25 +107,25 @@ export async function buildRequest(
     headline: () => t`The revocation for ${client} is in effect.`,
     // Runs before the hosts are connected. The run shares the array, so it also gets what `settle` adds.
     async open(runState) {
-      runState.revocation = { certificates };
+      runState.revocation = { certificates: newCrlEntries };
       return operation;
     },
     // Runs once the members' hosts are connected, before the plan is made.
     async settle(run, members) {
       // The members' record also lists certificates that other computers have issued.
-      const recorded = await listRecorded(members, client, known, run.signal);
+      const recorded = await listRecorded(members, client, savedState, run.signal);
       if (isUnknownClient && recorded.length === 0) throw createUnknownError(loaded, command, client, clientLog);
       const isNew = ({ serial }: CertificateId) =>
-        [...knownCertificates, ...revoked, ...certificates].every((each) => each.serial !== serial);
+        [...revocable, ...alreadyRevoked, ...newCrlEntries].every((each) => each.serial !== serial);
       for (const { serial, fingerprint } of recorded.filter(isNew))
-        certificates.push({ serial, fingerprint, client, at, authorities: trustedCas.map(identifyAuthority) });
+        newCrlEntries.push({ serial, fingerprint, client, at, authorities: trustedCas.map(identifyAuthority) });
       return run;
     },
     // The run replaces the client's files. The old ones are kept, to verify later that the members refuse them.
     begin: async ({ state }) => (revokesCurrent ? state.clients.saveRevoked(currentFiles) : undefined),
   };
   const request: ConvergeRequest = {
-    ...withoutClient(loaded, command, client, remove),
+    ...resolveProfileEdit(loaded, command, client, remove),
     profileName: name,
     operation,
   };
@@ -160,22 +158,22 @@ async function listUpdateSteps(profile: Profile, state: ClusterState, name: stri
 
 interface ClientRecords {
   /** The client's certificates whose serial number is known. */
-  knownCertificates: readonly CertificateId[];
-  loggedCertificates: readonly IssuedClient[];
+  revocable: readonly CertificateId[];
+  logEntries: readonly IssuedClient[];
   /** The revoked certificates of all clients. */
-  revoked: readonly RevokedCertificate[];
+  alreadyRevoked: readonly RevokedCertificate[];
   /** How many certificates this computer has issued to the client. */
   issuedCount: number;
 }
 
 /** Counts the certificates that cannot be revoked without their files: release 0.1 logged no serial numbers, or no entry at all. */
 function countUnrevocable(client: string, records: ClientRecords, now: number): number {
-  const { knownCertificates, loggedCertificates, revoked, issuedCount } = records;
-  const withSerial = new Set([...knownCertificates, ...revoked].map(({ fingerprint }) => fingerprint));
-  const withoutSerial = loggedCertificates.filter(
+  const { revocable, logEntries, alreadyRevoked, issuedCount } = records;
+  const withSerial = new Set([...revocable, ...alreadyRevoked].map(({ fingerprint }) => fingerprint));
+  const withoutSerial = logEntries.filter(
     ({ fingerprint, notAfter }) => notAfter > now && !withSerial.has(fingerprint),
   );
-  const recorded = [...knownCertificates, ...loggedCertificates, ...revoked.filter((each) => each.client === client)];
+  const recorded = [...revocable, ...logEntries, ...alreadyRevoked.filter((each) => each.client === client)];
   const unrecordedCount = issuedCount - new Set(recorded.map(({ fingerprint }) => fingerprint)).size;
   return withoutSerial.length + Math.max(0, unrecordedCount);
 }
@@ -215,7 +213,7 @@ async function findCertificates(
     each.copies.flatMap(({ to }) => (isAbsolute(to) ? join(to, `${client}.pem`) : [])),
   );
   const exportedPems = await Promise.all(unique(exportedPaths).map((path) => readFile(path, 'utf8').catch(() => '')));
-  // The client certificates that were issued for the members' hosts.
+  // The client certificates that were issued for the members' hosts. Their ids are such as `pi1/client`.
   const hostPems = Object.entries(issued).flatMap(([id, { certificatePem }]) =>
     /\/(?:client|apiserver)$/.test(id) ? certificatePem : [],
   );
@@ -248,13 +246,17 @@ async function readCertificateFiles(files: readonly string[]): Promise<Certifica
 }
 
 /** @throws WizardError for a cluster that kubeadm manages, and for the certificate of a member or a CA */
-function assertRevocable({ profile }: LoadedProfile, known: ControllerState, given: readonly CertificateInfo[]): void {
-  if (Object.values(known.adopted ?? {}).some(({ isControlPlane }) => isControlPlane))
+function assertRevocable(
+  { profile }: LoadedProfile,
+  savedState: ControllerState,
+  given: readonly CertificateInfo[],
+): void {
+  if (Object.values(savedState.adopted ?? {}).some(({ isControlPlane }) => isControlPlane))
     throw new WizardError('unsupported', t`The wizard cannot revoke certificates for ${profile.name}.`, {
       why: t`kubeadm manages its members’ settings, including the certificate revocation list.`,
       next: [t`To invalidate all old certificates, create a new CA for this etcd with kubeadm.`],
     });
-  const memberCertificates = Object.entries(known.issued).flatMap(([id, { certificatePem }]) =>
+  const memberCertificates = Object.entries(savedState.issued).flatMap(([id, { certificatePem }]) =>
     /\/(?:server|peer)$/.test(id) ? [{ id, fingerprint: inspectCertificate(certificatePem).fingerprint }] : [],
   );
   const memberCertificate = memberCertificates.find(({ fingerprint }) =>
@@ -302,7 +304,7 @@ const noteUnrevocable = (count: number, name: string, client: string): string[] 
       ];
 
 /** The run's profile and its edit. The client is removed only with `--remove`, or if the user has already deleted it. */
-function withoutClient(
+function resolveProfileEdit(
   loaded: LoadedProfile,
   command: string,
   client: string,
