@@ -34,7 +34,10 @@ export interface Runtime {
   renderFiles(member: MemberConfiguration, host: RuntimeHost): RenderedFile[];
   /** Reads the first file of `renderFiles`. @returns undefined if it is invalid */
   readConfiguration(text: string): { variables: Record<string, string>; image?: string } | undefined;
-  /** The settings of a running etcd as variables; empty if the process does not show them. */
+  /**
+   * The settings of a running etcd as variables; empty if the process does not show them.
+   * @param wanted the wanted variables. A static pod ignores all others in the process's environment.
+   */
   readProcessSettings(process: EtcdProcess, wanted: Readonly<Record<string, string>>): Record<string, string>;
   /** Why a running member has to be restarted; empty if it runs as its files say. */
   listRestartReasons(host: RuntimeHost, changes: MemberChanges): string[];
@@ -173,6 +176,7 @@ export interface ServiceManager {
   start(verb: 'start' | 'restart', seconds: string): Command;
   stop(seconds: string): Command;
   show: Command;
+  /** Summarizes the output of `show` in one line. If absent, its first line is used. */
   formatState?(lines: string[]): string;
   logs(count: string): Command;
   /** A command for the user to run as root, which shows the files that decide how etcd starts. */

@@ -281,8 +281,8 @@ export type WizardAction =
   | { type: 'back' }
   | { type: 'edit'; id: QuestionId }
   /**
-   * Adds hosts; rejected lines stay in the field, and an imported list becomes a `proposal`. typed: what the field
-   * showed during the lookup, if not the text.
+   * Adds hosts; rejected lines stay in the field, and an imported list becomes a `proposal`. `resolved` is set after a
+   * DNS lookup. `typed` is what the field showed when that began, if not `text`: whatever was typed since is kept.
    */
   | {
       type: 'addHosts';

@@ -188,6 +188,7 @@ class VaultSource implements CertificateAuthority {
           mount: assignment.mount,
           role: assignment.role,
           anchor,
+          // Vault refuses a requested validity if the role sets not_after.
           hasFixedEnd: !!this.access.roles.get(getRolePath(assignment))?.text('not_after'),
           now: this.#options.now,
         });

@@ -38,6 +38,7 @@ export const nameFile = ({ path }: PrintedCertificate): Record<string, string> =
 export const isShownAlone = ({ lines }: Evidence): boolean =>
   !lines.some(({ error, raw }) => error !== '' || /\bx509: |\btls: /.test(raw));
 
+/** A certificate without extended key usages may be used for anything. */
 export const allowsUsage = ({ usages = [] }: PrintedCertificate, usage: string): boolean =>
   usages.length === 0 || usages.includes(usage) || usages.includes('anyExtendedKeyUsage');
 
@@ -83,6 +84,7 @@ const TIMED_OUT = /deadline exceeded|is unhealthy/;
 
 type Tool = PlannedCertificate['tool'];
 
+/** Here {profile} is not a cluster's profile, but the name that the tool's settings give the certificate. */
 const ADD_USAGE: Readonly<Record<Tool, string>> = {
   cfssl: t`In the -config file, give profile {profile} both usages, "server auth" and "client auth". Then reissue the certificates with it, copy them to their members and restart etcd.`,
   openssl: t`Add extendedKeyUsage = serverAuth, clientAuth to section {profile}. Then sign the certificates again, copy them to their members and restart etcd.`,
@@ -148,6 +150,7 @@ function checkUsages(planned: readonly PlannedCertificate[], refused: readonly L
     return [reportMissingUsage('peer-without-client-auth', peer, 'client auth', asClient)];
   if (ofGateway.length > 0 && lacks(server, 'clientAuth'))
     return [reportMissingUsage('server-without-client-auth', server, 'client auth', ofGateway)];
+  // The acceptor's certificate is identified only if the text gives usages for just one.
   const [only, ...more] = planned.filter(({ usages }) => usages !== undefined);
   // A missing "server auth" has no cause of its own: 'peer-without-client-auth' covers it.
   return asServer.length > 0 && more.length === 0 && lacks(only, 'serverAuth')
@@ -155,14 +158,15 @@ function checkUsages(planned: readonly PlannedCertificate[], refused: readonly L
     : [];
 }
 
-const ADDRESS = /(?<![\w.:/-])\d{1,3}(?:\.\d{1,3}){3}(?!\.?\w|\/\d)/g;
+/** An IPv4 address that stands alone: 10.0.0.5, but not in https://10.0.0.5 or 10.0.0.0/24. */
+const IPV4_ADDRESS = /(?<![\w.:/-])\d{1,3}(?:\.\d{1,3}){3}(?!\.?\w|\/\d)/g;
 const OF_MEMBER = /\b(?:node|member|server|host|machine|etcd)s?\b/i;
 
 /** Hosts that are dialed as members: in URLs of etcd's ports, and in sentences about members. */
 function listMemberHosts({ lines }: Evidence): string[] {
   const hosts = lines.flatMap(({ raw, isProse }) => [
     ...[...raw.matchAll(/https:\/\/([\w.-]+):23(?:79|80)\b/g)].map(([, host = '']) => host),
-    ...(isProse === true && OF_MEMBER.test(raw) ? (raw.match(ADDRESS) ?? []) : []),
+    ...(isProse === true && OF_MEMBER.test(raw) ? (raw.match(IPV4_ADDRESS) ?? []) : []),
   ]);
   return unique(hosts).filter((host) => !isLoopback(host) && !isWildcardAddress(host));
 }
@@ -186,13 +190,14 @@ function checkNames(planned: readonly PlannedCertificate[], evidence: Evidence):
     ({ names }) => names && names.dnsNames.length + names.ipAddresses.length === 0,
   );
   // A certificate with one address may be for one host, and the others may have their own.
-  const isOfSeveral = (first.names?.ipAddresses ?? []).filter((each) => !isLoopback(each)).length > 1;
+  const isForSeveralHosts = (first.names?.ipAddresses ?? []).filter((each) => !isLoopback(each)).length > 1;
   // The names to add: '' if they are unknown, undefined if the certificate is not at fault.
   let name: string | undefined;
   if (hasNoSans) name = members.length > 0 ? formatList(members) : '';
-  else if (isOfSeveral) name = missing.find(isIpAddress);
+  else if (isForSeveralHosts) name = missing.find(isIpAddress);
   if (name === undefined) return [];
-  const missingNameId = refused.some(({ port }) => port !== 'client') ? 'peer-san-missing' : 'server-san-missing';
+  const mayBeOfPeerPort = refused.some(({ port }) => port !== 'client');
+  const missingNameId = mayBeOfPeerPort ? 'peer-san-missing' : 'server-san-missing';
   return {
     id: hasNoSans ? 'certificate-without-san' : missingNameId,
     title: hasNoSans

@@ -25,7 +25,7 @@ type FileCheck = (
   file: ClientFileEvidence,
 ) => Failure | undefined;
 
-/** A client that talks plain HTTP to a plain port never opens its files. */
+/** A client that talks plain HTTP to a plain port never opens its files. `plain` is how the port answers plain text. */
 const usesFiles = (test: ClientTest, probe: Probe): boolean =>
   Object.keys(test.files).length > 0 && (isSecure(probe) || probe.port.plain !== 'http');
 
@@ -49,6 +49,7 @@ function replaceFile(test: ClientTest, probe: Probe, role: ClientFileRole): Reme
   if (key === undefined) return provideCertificate(test, probe);
   const words = t`Use the key that matches the certificate.`;
   if (!test.config.program.limits.readsKeyBesideCertificate) return { words, change: { key: key.path } };
+  // This program has no key setting. Its certificate setting can name the key's file, if that has a certificate too.
   if (key.certificates.length > 0) return { words, change: { certificate: key.path } };
   return { words: t`Put the key from ${key.path} into ${certificate?.path}, replacing any existing key.` };
 }
@@ -61,13 +62,14 @@ const findUnreadable: FileCheck = (test, probe, role, file) => {
     const isTestedHere = test.host === undefined;
     const isElsewhere = isTestedHere && Object.values(test.files).every(({ exists }) => !exists);
     const isInAssumedFolder = test.workingFolder === undefined && isRelative(test.config[role]);
+    const hasOtherFilesNearby = test.nearby.length > 0;
     const advice = t`If ${name} runs on another host, add --ssh USER@HOST. Otherwise correct the path.`;
     return {
       id: 'file-missing',
       certainty: isElsewhere || isInAssumedFolder ? 'likely' : 'proved',
       title: t`${name}’s ${ROLE_NAMES[role]} does not exist`,
       fact: file.target ? t`${file.path} is a broken link to ${file.target}.` : t`${file.path} does not exist.`,
-      fix: isElsewhere && test.nearby.length === 0 ? { words: advice } : replaceFile(test, probe, role),
+      fix: isElsewhere && !hasOtherFilesNearby ? { words: advice } : replaceFile(test, probe, role),
     };
   }
   if (file.denied !== undefined)
@@ -191,6 +193,7 @@ const findWrongContent: FileCheck = (test, probe, role, file) => {
       words: t`Swap the two paths.`,
       change: { certificate: files.key.path, key: file.path },
     });
+  // Without a key setting, `file` is where the program looks by default, such as the certificate's file.
   if (role === 'key' && config.key === undefined)
     return fail('key-pair-incomplete', t`${name} has a certificate but no key`);
   if (file.blocks?.[0]?.endsWith('CERTIFICATE REQUEST'))
@@ -200,8 +203,8 @@ const findWrongContent: FileCheck = (test, probe, role, file) => {
   const title = t`${name}’s ${ROLE_NAMES[role]} cannot be parsed`;
   const id = role === 'ca' ? 'ca-file-empty' : 'certificate-not-pem';
   if (file.form !== 'der') return fail(id, title);
-  const nameSuffix = '';
-  const converted = convertFile(test, role, nameSuffix, [role === 'key' ? 'pkey' : 'x509', '-inform', 'der']);
+  const noNameSuffix = '';
+  const converted = convertFile(test, role, noNameSuffix, [role === 'key' ? 'pkey' : 'x509', '-inform', 'der']);
   return fail(id, title, { words: t`Convert it to PEM.`, ...converted }, t`${file.path} is binary (DER), not PEM.`);
 };
 
@@ -217,6 +220,7 @@ function findUnusableKey(test: ClientTest, probe: Probe, { key, path }: ClientFi
         ...convertFile(test, 'key', '-plain', ['pkey']),
       },
     };
+  // A key is corrupt if it gave no public key, although it is not encrypted and its host has openssl (not `unread`).
   if (key?.encrypted || key?.unread || key?.publicKey !== undefined) return undefined;
   return {
     id: 'key-not-parsable',

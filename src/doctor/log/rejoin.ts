@@ -72,7 +72,10 @@ const endsInBlank = (row: Row | undefined): boolean => /\S {1,2}$/.test(row?.tex
 const isPrefixAlone = (text: string): boolean =>
   /\w/.test(text) && stripPrefixes(`${text.trimEnd()} `).rest.trim() === '';
 
-/** Whether the row stops where JSON is still to come: after a journal prefix, or after the message of a zap console line. */
+/**
+ * Whether the row stops where JSON is still to come: after a journal prefix, or after the message of a zap console
+ * line, as in "embed/etcd.go:124  configuring peer listeners".
+ */
 const lacksFields = (text: string): boolean => isPrefixAlone(text) || /\b[\w/-]+\.go:\d+\s+[^{]{1,80}$/.test(text);
 
 /** Whether the row `text` can be the rest of the row `before`. JSON starts a new line, unless `before` still lacks it. */
@@ -115,11 +118,11 @@ function joinTerminalWrapped(rows: readonly Row[]): string[] | undefined {
   const width = Math.max(0, ...rows.map((row) => row.width));
   // Copying may drop a trailing space.
   const isFull = (row: Row | undefined): boolean => row !== undefined && row.width >= width - 1;
-  // Forms indent continuation lines.
   const isContinuation = ({ text }: Row, index: number) =>
     index > 0 &&
     isFull(rows[index - 1]) &&
     !isStart(text) &&
+    // An indent comes from a web form's wrapping, not from a terminal's.
     !/^\s{2}/.test(text) &&
     !(isTableRow(text) && isTableRow(rows[index - 1]?.text ?? '')) &&
     // Two lines may have the same length by chance.
@@ -149,7 +152,7 @@ function joinTerminalWrapped(rows: readonly Row[]): string[] | undefined {
 const isBetweenWords = (before: string, next: string): boolean =>
   /^["'({-]/.test(next) || /(?:^|\s)["'({]*[A-Za-z]+["',;:.)}]*$/.test(before);
 
-/** Concatenates the pieces, restoring the lost space where a line is one character short. */
+/** Concatenates the pieces, restoring the lost space where a row is shorter than the longest and ends a word. */
 function joinRows(
   rows: readonly Row[],
   isContinuation: (row: Row, index: number) => boolean,

@@ -216,7 +216,8 @@ async function openKey(
     const [storedKey] = readPkiFile(await readCaFile(file, { transports, environment, signal })).keys;
     if (storedKey === undefined) throw new WizardError('bad-input', t`The file contains no private key.`);
     let passphrase: string | undefined;
-    const key = await createUnlock(ask)(file, storedKey.encrypted ? 'key' : 'plain', (typed) => {
+    const protection = storedKey.encrypted ? 'key' : 'plain';
+    const key = await createUnlock(ask)(file, protection, (typed) => {
       passphrase = typed;
       return storedKey.open(typed);
     });

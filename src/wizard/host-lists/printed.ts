@@ -24,7 +24,10 @@ interface Row {
   first?: string;
   before?: string;
   after?: string;
-  /** False for one of several addresses in a sentence: only other rows can show which is the host's. */
+  /**
+   * The address is alone in its line, or the line is a list of hosts. False if the line describes one host with several
+   * addresses, such as its own and a gateway's: only other rows can show which is the host's.
+   */
   isClear: boolean;
   /** Such as the address of a gateway. */
   isSetting: boolean;
@@ -98,13 +101,16 @@ function readRow(text: string, line: number): Row[] {
   const ipv4Addresses = usable.filter(({ address }) => !address.includes(':'));
   // A host often has an IPv6 address beside the other one.
   const found = ipv4Addresses.length === 1 ? ipv4Addresses : usable;
-  const isList = isListOfHosts(text, found);
+  const isOneHostPerAddress = isListOfHosts(text, found);
   return found.map(({ address, start, end }) => {
     const beside = text.slice(Math.max(0, start - NAME_DISTANCE), start);
+    // The user in "pi@10.0.0.5".
     const user = /[\w.-]+(?=@$)/.exec(beside)?.[0];
     const left = user === undefined ? beside : beside.slice(0, -user.length - 1);
+    // A port or a prefix length, such as ":2379" or "/24", is skipped.
     const right = text.slice(end, end + NAME_DISTANCE).replace(/^[:/][^\s,;|]*/, '');
-    const isOnlyHostInLine = found.length === 1 || !isList;
+    // In a list of hosts, a word beside an address could belong to its neighbor.
+    const isOnlyHostInLine = found.length === 1 || !isOneHostPerAddress;
     const wordPosition = `${text.slice(0, start).trim().split(/\s+/).length}`;
     // A line that starts with no word gets a key that no other line has.
     const firstWord = /^\s*([a-z]\S*)\s/i.exec(text)?.[1] ?? `${line}.`;
@@ -115,7 +121,7 @@ function readRow(text: string, line: number): Row[] {
       first: isOnlyHostInLine ? pickName(FIRST_WORD.exec(text.slice(0, NAME_DISTANCE))?.[1]) : undefined,
       before: isOnlyHostInLine ? pickName(LAST_WORD.exec(left.replace(/\w+:\/\/$/, ''))?.[1]) : undefined,
       after: isOnlyHostInLine ? pickName(FIRST_WORD.exec(right)?.[1]) : undefined,
-      isClear: isList,
+      isClear: isOneHostPerAddress,
       isSetting: hostAddresses.length === 0 && !MAC.test(text),
       isSure: /\($/.test(left) || /^\s*\(/.test(right) || MAC.test(text),
       kinds: [wordPosition, firstWord],
@@ -193,7 +199,7 @@ export const readPrinted: ListReader = (text) => {
       const isStray = liveSet.has(row) && !mainSet.has(row);
       return {
         ...evidence[line - 1],
-        // The rest of the line may say what the host is for.
+        // `rest` acts as a column with an unknown title, in which differences.ts looks for roles such as "etcd".
         record: {
           ip: address,
           name: name ?? '',
@@ -238,8 +244,9 @@ function describeLines(lines: readonly string[], byLine: readonly Row[][]): (Evi
     else if (last >= 0 && MAC.test(text) && !MAC.test(texts[last] ?? '')) texts[last] += ` ${text}`;
   return texts.map((text, index) => {
     const [first, second] = byLine[index] ?? [];
+    const listsSeveralHosts = first?.isClear && second !== undefined;
     // A sentence about several hosts describes none of them.
-    if (text === undefined || (first?.isClear && second !== undefined)) return undefined;
+    if (text === undefined || listsSeveralHosts) return undefined;
     const isBridge =
       text.split(/[\s()]+/).some((word) => /\d/.test(word) && isContainerInterface(word)) && !MAC.test(text);
     return {

@@ -10,6 +10,7 @@ import type { Format } from './source.ts';
 import { checkCurl, checkEtcdctl, checkWget } from './strict/flags.ts';
 import { readCurl, readEtcdctl, readRequest } from './tool-commands.ts';
 
+/** Spells a setting as a flag and as a variable: --ca-file and ETCDCTL_CA_FILE. */
 const etcdctlForms = (name: string) => [`--${name}`, toVariable(`etcdctl-${name}`)];
 
 /** Chooses etcdctl's rules by API version. These are the rules for v2; its row in `TOOLS` has those for v3. */

@@ -15,7 +15,7 @@ import { note } from '../../../plan/finding.ts';
 import type { Plan } from '../../../plan/types.ts';
 import { listStartProblems, listStartWarnings } from '../../checks/next-start.ts';
 import type { MemberEvidence } from '../../evidence.ts';
-import { CLIENT } from '../../queries.ts';
+import { CLIENT as THIS_COMPUTER } from '../../queries.ts';
 import { type Cluster, NoStepsError } from './change.ts';
 import { checkRestarts } from './check-restarts.ts';
 import { describePresent, isLearner } from './present.ts';
@@ -46,7 +46,8 @@ const MAX_NAMED = 3;
 export const NO_ACCESS = t`The doctor has no root access there now. Run the undo again when it has.`;
 
 /**
- * @param states keyed by SSH login; '' is this computer, and `PROGRAM` the failing client's host. An unchecked host has none.
+ * @param states keyed by SSH login, `THIS_COMPUTER`, or `PROGRAM` (the failing client's host). An unchecked host
+ * has none.
  * @throws NoStepsError if nothing can be undone safely
  */
 export function planUndo(record: RepairRecord, cluster: Cluster, states: ReadonlyMap<string, UndoState>): Undo {
@@ -60,25 +61,27 @@ export function planUndo(record: RepairRecord, cluster: Cluster, states: Readonl
   const missing = listMissingBackups(record, states);
   // A mix of previous and repaired files might not work, so a host gets all of its files back or none.
   const lostBackups = missing.filter(({ isCertain }) => isCertain);
-  const listPending = (login: string): string[] =>
+  // The paths of a host's undo scripts that have not run. On this computer, those of the backups to put back.
+  const listPendingPaths = (login: string): string[] =>
     lostBackups.some((each) => each.login === login) ? [] : (states.get(login)?.pending ?? []);
   // The stages (one host's changes between two restarts) that have yet to be undone, latest first.
   const pending = record.stages.flatMap((stage) => {
     // If the stage's member is gone, any member on that host can put the files back. No member is restarted in that case.
     const member =
       members.find((each) => states.has(stage.login) && isRecordOf(each, stage)) ?? findMember(stage.login);
-    const isPending = stage.scripts.some((path) => listPending(stage.login).includes(path));
+    const isPending = stage.scripts.some((path) => listPendingPaths(stage.login).includes(path));
     return member && isPending ? { member, stage } : [];
   });
-  // A stage `isLoaded` if the repair restarted the member with its changes.
+  // `record.stale` lists the members whose files an earlier undo put back without a restart. A stage `isLoaded` if the
+  // repair restarted the member with its changes.
   const runsWithRepair = (member: MemberEvidence): boolean =>
     record.stale.includes(toStaleKey(member)) ||
     pending.some(({ stage }) => isRecordOf(member, stage) && stage.isLoaded);
   const stale = members.filter((member) => member.process !== undefined && runsWithRepair(member));
-  const files = record.files.filter(({ backup }) => listPending(CLIENT).includes(backup));
+  const files = record.files.filter(({ backup }) => listPendingPaths(THIS_COMPUTER).includes(backup));
 
   const builder = new UndoSteps(record, cluster);
-  const programSteps = builder.restoreProgram(listPending(PROGRAM));
+  const programSteps = builder.restoreProgram(listPendingPaths(PROGRAM));
   const listStages = (member: MemberEvidence): Stage[] => record.stages.filter((stage) => isRecordOf(member, stage));
   const build = (mayRestart: boolean): Step[] => {
     const findFinalStage = (member: MemberEvidence) =>
@@ -118,7 +121,7 @@ export function planUndo(record: RepairRecord, cluster: Cluster, states: Readonl
 
 function assertUnchanged(states: ReadonlyMap<string, UndoState>, getName: (login: string) => string | undefined): void {
   const changed = [...states].flatMap(([login, state]) =>
-    state.changed.map((path) => (login === CLIENT ? path : `${getName(login) ?? login}:${path}`)),
+    state.changed.map((path) => (login === THIS_COMPUTER ? path : `${getName(login) ?? login}:${path}`)),
   );
   if (changed.length === 0) return;
   throw new NoStepsError(
@@ -135,7 +138,8 @@ function findObstacle(
   { cluster, stale, unreached, missing }: Pick<Undo, 'cluster' | 'stale' | 'unreached' | 'missing'>,
   build: () => unknown,
 ): string | undefined {
-  // `rejoinsUntil` is when the previous certificates expire. It is absent if they did not work even before the repair.
+  // `rejoinsUntil` is when the previous certificates expire. It is absent, and so counts as past, if they did not work
+  // even before the repair.
   if (rejoinsUntil <= cluster.now) return t`With the previous files, a member might not start or rejoin.`;
   const { members } = cluster.evidence;
   const removed = formerMembers.filter((each) => !members.some((member) => isRecordOf(member, each)));
@@ -143,7 +147,9 @@ function findObstacle(
   down.push(...removed.flatMap(({ host }) => (host === undefined || down.includes(host) ? [] : host)));
   if (unreached.length + down.length > 0)
     return t`Not every member is known to run: ${formatList(unreached.length > 0 ? unreached : down)}.`;
-  const unrestorable = missing.find(({ login, isCertain }) => isCertain && login !== CLIENT && login !== PROGRAM);
+  const unrestorable = missing.find(
+    ({ login, isCertain }) => isCertain && login !== THIS_COMPUTER && login !== PROGRAM,
+  );
   if (unrestorable !== undefined)
     return t`${unrestorable.host} keeps the repair’s files, so a member with its previous ones might not rejoin.`;
   const [problem] = stale.flatMap((member) => listStartProblems(cluster.evidence, member));

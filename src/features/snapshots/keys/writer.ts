@@ -86,6 +86,7 @@ export class KeysWriter {
   async #writeAll(): Promise<void> {
     const { emit, signal } = this.#run;
     const report = trackProgress(emit, 'written', this.#keys.length);
+    // Owners are written first, because Kubernetes would delete an object whose owner is missing.
     const groups = arrangeByOwner(this.#keys);
     const writeRemaining = async (client: KeysClient) => {
       for (const group of groups) {
@@ -188,7 +189,7 @@ export class KeysWriter {
 
 /**
  * Writes a value that fits etcd's request limit only without a transaction around it. The key's revision is checked just before
- * instead.
+ * instead. Revision 0 means that the key does not exist.
  */
 async function putLargeValue(client: KeysClient, { key, value, lease, revision }: Write): Promise<boolean[]> {
   if (((await client.read(key))?.revision ?? 0) !== revision) return [false];
