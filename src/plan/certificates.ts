@@ -85,6 +85,7 @@ export const checkClientCertificates = (cluster: ClusterView): DueLeaf[] =>
       return {
         ...checked,
         ...(isAcceptedAsItIs && { reasons: [] }),
+        // 'here': the private key of the request is on this computer, not in a file on a host.
         request: findOpenRequest(cluster.input, leaf, 'here'),
       };
     });

@@ -113,6 +113,7 @@ interface Context extends Required<Pick<ConvergeOptions, 'state' | 'operation' |
   io: CommandIo;
   request: ConvergeRequest;
   run: RunContext;
+  /** The options for opening SSH connections. The `connect` of `ProfileOptions` is the function that opens them. */
   connect: ReturnType<typeof buildConnectOptions>;
 }
 
@@ -168,6 +169,7 @@ async function connectHosts(profile: Profile, tried: readonly string[], context:
   const { openTransports } = await import('../hosts/connect.ts');
   const { joining } = operation.allowed;
   // In a move to new addresses, `profile` has the new ones, and the profile's file still has the old ones.
+  // `withLastSeen` gives each host of an existing cluster the address that it had before.
   const hostsBeforeMove = isMove(operation) ? request.profile.file.hosts : undefined;
   let members = withLastSeen(profile.hosts, await state.read(), hostsBeforeMove);
   // A "withheld" host is not contacted, because a thief may have it. Its replacement is another machine, which must not

@@ -82,7 +82,8 @@ export function runClientTest(test: ClientTest, { pending, before }: History = {
     // If the fault is still the pending one, the earlier repair's instructions are shown again: a new fix would name
     // other files than those already installed.
     if (pending === undefined || fault !== pending.fault) return showResult(test, tested, before);
-    const summary = [head('bad', t`Not fixed yet: ${fault}`), ...pending.report.summary.slice(1)];
+    const belowHeadline = pending.report.summary.slice(1);
+    const summary = [head('bad', t`Not fixed yet: ${fault}`), ...belowHeadline];
     const report = { ...pending.report, summary, details: summary };
     return showPending(test, { pending, before: keepUnchecked(before, tested.report) }, report);
   };
@@ -171,7 +172,7 @@ function showResult(test: ClientTest, tested: TestedClient, before: DoctorReport
   const checkMembersAction = offerMembers(test, tested, before);
   const actions: (GuideAction | false)[] = [
     checkMembersAction,
-    ...offerRepairs(test, { report, profile }, nextBaseline, () => result),
+    ...offerRepairs(test, { report, profile }, nextBaseline, () => reportStep),
     fault === undefined &&
       !checkMembersAction && {
         key: 'enter',
@@ -183,14 +184,14 @@ function showResult(test: ClientTest, tested: TestedClient, before: DoctorReport
   ];
   // A report without an inspection does not list its checks, so it shows that a fault is gone only if the client works.
   const canCompare = report.inspection || report.verdict?.result === 'works';
-  const result: GuideStep = {
+  const reportStep: GuideStep = {
     kind: 'report',
     report: { ...report, pasted: test.context.pasted },
     before: canCompare ? before : undefined,
     actions: actions.filter((each) => each !== false),
     isFinal: true,
   };
-  return result;
+  return reportStep;
 }
 
 const showPending = (test: ClientTest, history: History, report: DoctorReport): GuideStep => ({

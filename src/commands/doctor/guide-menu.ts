@@ -35,6 +35,7 @@ export interface GuideTools extends MenuTools {
 
 /** Creates the callbacks through which the guide's work prints text and asks the user. */
 export async function createJob({ io, prompter }: MenuTools): Promise<DoctorJob> {
+  // `ssh` and `timeout` are required, but affect none of the three results that are used here.
   const { interaction, emit, signal } = await createInspectOptions(io, { ssh: [], timeout: 60 });
   return {
     interaction,
@@ -63,8 +64,8 @@ export const createRepairHooks = ({ prompter }: MenuTools): RepairHooks => ({
     const typed = await prompter.text('> ');
     return typed === '<' ? undefined : typed;
   },
-  async askFolder({ facts, problem }) {
-    prompter.printText(problem ?? facts);
+  async askFolder({ facts: missingFilesText, problem }) {
+    prompter.printText(problem ?? missingFilesText);
     const typed = await prompter.text(`${t`Their folder on those hosts (leave blank if they are lost)`}: `);
     return typed === '<' ? undefined : typed;
   },
@@ -174,7 +175,8 @@ function buildGuideMenu(tools: GuideTools, position: { stop?: Stop | undefined }
         return { label, detail, ...(replaces ? { run: replace } : buildGuideEntry(tools, next)) };
       });
       const { details, summary } = stop.report;
-      return details === summary ? actions : [...actions, buildEvidenceEntry(tools, stop.report)];
+      const hasMoreEvidence = details !== summary;
+      return hasMoreEvidence ? [...actions, buildEvidenceEntry(tools, stop.report)] : actions;
     },
   };
 }

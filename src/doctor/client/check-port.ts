@@ -23,6 +23,7 @@ import type { ClientChange } from './types.ts';
 export function checkIsEtcd(test: ClientTest, probe: Probe): Failure | undefined {
   const { endpoint, otherServer } = probe;
   if (otherServer === undefined) return undefined;
+  // `memberPort` is the client port of a member at the same address, if one is known.
   const { kind, memberPort: port } = otherServer;
   const address = formatProbeAddress(probe);
   const failure = { id: 'listens-elsewhere', setting: endpoint.setting } as const;
@@ -165,7 +166,8 @@ export const checkProtocol: ClientCheck = (test, probe) => {
       isOnServer: true,
       fix: fixServer(test, t`Check this member’s log for "rejected connection" to find the reason.`),
     };
-  if (plain === (isSecure(probe) ? 'tls' : 'http') && stage !== 'tls') return undefined;
+  const speaksClientProtocol = plain === (isSecure(probe) ? 'tls' : 'http');
+  if (speaksClientProtocol && stage !== 'tls') return undefined;
   return {
     id: plain === 'other' ? 'listens-elsewhere' : 'silent-port',
     certainty: 'likely',
@@ -182,6 +184,7 @@ const getHost = (url: string): string => URL.parse(url)?.hostname ?? '';
 
 /** The client port of the member with this peer port. The host may be an alias, so the port alone can decide. */
 function findClientPort({ cluster }: ClientTest, { peers, endpoint: { url } }: Probe): number | undefined {
+  // `peers` are the members that the dialed port has listed itself.
   const members = peers ?? cluster?.members.map((each) => ({ peerUrls: [each.peerUrl], clientUrls: [each.clientUrl] }));
   const same = (members ?? []).filter(({ peerUrls }) => peerUrls.some((each) => parsePort(each) === parsePort(url)));
   const member = same.find(({ peerUrls }) => peerUrls.some((each) => getHost(each) === getHost(url))) ?? same[0];
@@ -197,7 +200,8 @@ export const checkClientPort: ClientCheck = (test, probe): Failure | undefined =
   // port by listing the members.
   if (answer?.kind === 'ok' && !(isProxy && peers)) return undefined;
   const clientPort = findClientPort(test, probe);
-  // A peer port with its own CA rejects clients before it answers, so only the port number identifies it.
+  // A peer port with its own CA rejects clients before it answers, so only the port number identifies it. An answer of
+  // the kind 'error' shows that the port has accepted the client, so the number does not count then.
   const hasPeerPortNumber = answer?.kind !== 'error' && (clientPort !== undefined || parsePort(endpoint.url) === 2380);
   if (peers === undefined && !hasPeerPortNumber) return undefined;
   const address = formatProbeAddress(probe);

@@ -71,8 +71,9 @@ export async function startTogether(
 }
 
 /**
- * Starts the majority that has its files, although another host failed. Members read new certificates at once, but trusted CAs only at
- * their start: left as they are, they would refuse each other.
+ * Starts the members that have got their new files, after another host has failed while the CA is replaced in one step.
+ * Members read new certificates at once, but trusted CAs only at their start: left as they are, they would refuse each
+ * other. The caller has checked that they are a majority, and throws the first error, so failures here are not thrown.
  */
 export async function startPrepared(
   context: ApplyContext,
@@ -137,6 +138,7 @@ function assertVersions({ plan }: ApplyContext, actions: readonly StartAction[],
       next: [
         t`Check which etcd is installed on the host and where it came from:`,
         'command -v etcd; etcd --version',
+        // The last command of that action is the package manager's install or upgrade.
         ...(packageInstall?.commands.slice(-1) ?? []),
       ],
     });
@@ -148,7 +150,7 @@ async function startService(context: ApplyContext, { host, kind }: StartAction, 
   context.started?.add(host);
   const options = { restart: kind === 'restart', timeoutMs: START_TIMEOUT_MS, signal };
   await context.service.start(getTransport(context, host), options);
-  // With this start the member has read its current trusted CAs.
+  // With this start the member has read its current trusted CAs, so the mark that says otherwise is cleared.
   await context.state.saveUnreadTrust(host, false);
 }
 
@@ -254,7 +256,8 @@ export async function getHealthTarget(context: ApplyContext) {
 
 /**
  * All members, including skipped ones. `scattered`: the members' addresses have changed, so each is asked on its own
- * host, over loopback. A member keeps its former client port until this run has started it.
+ * host, over loopback. A member keeps its former client port until this run has started it. `plain`: members may still
+ * serve clients without TLS.
  */
 const getWholeTarget = async ({ profile, transports, credentials, plain, plan, started }: ApplyContext) => ({
   members: (plan.scattered ? listLoopbackMembers : listMembers)(withClientPorts(profile, plan.formerPorts, started)),
@@ -307,6 +310,7 @@ async function addLogs(context: ApplyContext, error: WizardError): Promise<Wizar
   });
 }
 
+/** A fatal line in the JSON log, a Go panic, or the level C (critical) in the text log of etcd 3.4 and older. */
 const FATAL_LOG_LINE = /"level":"(?:fatal|panic)"|\bpanic: | C \| /;
 const STARTUP_LOG_LINE = /"msg":"Running: "|etcd Version: |"msg":"starting an etcd server"/;
 

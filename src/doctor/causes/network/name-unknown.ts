@@ -90,6 +90,7 @@ function detectFailedNames(evidence: Evidence): Observation[] {
  */
 const SHORT_NAME_NOT_FOUND =
   /\b(?:lookup |resolve (?:host(?:name)? )?['"]?|resolve host: |lookup address )(?!localhost\b)(?<name>[a-z][\w-]{0,62})(?=['":, ]|$)(?![.\w]*\.\w).{0,80}(?:no such host|server misbehaving|not known|not found|temporary failure|$)/i;
+/** Signs of Docker's default network: a `docker run` command, or an address in its range, such as 172.17.0.2. */
 const DEFAULT_NETWORK = /\b(?:docker|podman) run\b|(?<![\d.])172\.17\.0\.\d/;
 /** Signs that the containers use some other network than Docker's default one. */
 const HAS_NETWORK = anyCaseOf([
@@ -176,6 +177,7 @@ export const nameUnknown: Cause = {
       match: FAILED_LOOKUP,
       on: 'text',
       certainty: 'proved',
+      // In a summary, HOST becomes the host that logged the line, and $1 the first group of the match.
       summary: t`HOST cannot resolve $1.`,
       // A mistyped IP address is looked up as a name, too, but DNS is not at fault.
       when: (line, match) => !isCertificateCheck(line) && !isMistyped(match),
@@ -234,6 +236,7 @@ export const nameUnknown: Cause = {
   ],
   commands: ['getent hosts {name}', 'cat /etc/resolv.conf', 'etcd-wizard handoff dns PROFILE'],
   fixedBy: 'names',
+  // These replace the instructions and commands above if etcd runs in a pod, or if the unknown name is "localhost".
   remedies: {
     pod: {
       instructions: t`A pod’s name resolves only while the pod is ready. Check the other pod’s events and log to find out why it is not.`,

@@ -40,6 +40,7 @@ const toValues = (fields: readonly Field[]) => fields.map(({ key, values }) => [
 /** A field with a `lost` note is in the file, but does not reach the program. */
 const isReceived = ({ note }: Field): boolean => note?.kind !== 'lost';
 
+/** The connections of all known programs. Libraries, whose settings are guessed from source code, are left out. */
 const listAllSections = parseOnce((source) =>
   CLIENTS.filter(({ isLibrary }) => !isLibrary).flatMap((client) =>
     listSections(source, client).map((section) => ({ section, client })),
@@ -60,9 +61,9 @@ function listTargets(section: Section, { settings }: Rules, own: Own): Consumer[
   );
   const isOwn = ownConnection !== undefined;
   const addressFields = section.fields.filter(({ key }) => urls.includes(key) || hosts.includes(key));
-  // Only a general HTTP client can have other servers among its addresses.
   const addresses = addressFields.flatMap(listAddresses).map((address): Consumer => {
     const text = formatAddress(address);
+    // Only a general HTTP client (`isGeneral`) can have other servers among its addresses. `targets` are etcd's.
     const isEtcd =
       !ownConnection?.rules.isGeneral || ownConnection.targets.some((each) => formatAddress(each.address) === text);
     // Another job or backend is reported by its name, and anything else by its address.
@@ -167,6 +168,7 @@ function listContainerSettings(source: Source, own: Own): Consumer[] {
   const otherFiles = source.parts.filter((part) => part !== source.part);
   const folder = posix.dirname(source.part.path ?? '');
   return listContainers(source).map(({ node, variables, container }) => {
+    // A file counts if it is mounted itself or through its folder, unless that is the folder of the defining file.
     const mounted = otherFiles.filter(({ path = '' }) =>
       container?.mounts.some(({ host }) => host === path || (host !== folder && host === posix.dirname(path))),
     );

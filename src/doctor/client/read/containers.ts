@@ -77,6 +77,7 @@ function readPodContainer(source: Source, spec: YamlNode, node: YamlNode): Manif
       host: host && [host, getText(each, 'subPath')].filter(Boolean).join('/'),
     };
   });
+  // Returns the edits that mount these host paths too, read-only and at the same paths. It is the container's `mount`.
   const addMounts = (paths: string[]) => {
     // The pods of a template may run on hosts that do not have the files.
     if (/^kind: *["']?(?:Deployment|\w+Set|\w*Job)\b/m.test(source.text)) return undefined;
@@ -92,7 +93,8 @@ function readPodContainer(source: Source, spec: YamlNode, node: YamlNode): Manif
   };
   const variables = listItems(node, 'env').map((item): Field => {
     const key = getText(item, 'name') ?? '';
-    // A variable without `value` comes from `valueFrom`. It is kept as an unresolved ${NAME}.
+    // A variable without `value` comes from `valueFrom`. It is kept as an unresolved ${NAME}. A value's `write` quotes
+    // a replacement for it; `String` adds no quotes.
     const unknown = { ...item, values: [{ start: item.start, end: item.end, text: `\${${key}}`, write: String }] };
     return { ...(getChild(item, 'value') ?? unknown), key, name: key };
   });
@@ -205,18 +207,21 @@ function readService(source: Source, root: YamlNode, node: YamlNode): ManifestCo
   };
 }
 
+/** The most items that are read of each list: containers, init containers and services. */
+const MAX_CONTAINERS = 100;
+
 export const listContainers = parseOnce((source): ManifestContainer[] => {
   if (!/\b(?:containers|services)"?:/.test(source.text)) return [];
   const { nodes, roots } = readYaml(source);
   const list = (parents: YamlNode[], key: string) =>
-    parents.flatMap((parent) => listItems(parent, key).map((node) => ({ parent, node }))).slice(0, 100);
-  const isService = ({ key }: YamlNode) => /^(?:image|build|extends|environment|env_file|command)$/.test(key);
+    parents.flatMap((parent) => listItems(parent, key).map((node) => ({ parent, node }))).slice(0, MAX_CONTAINERS);
+  const isServiceSetting = ({ key }: YamlNode) => /^(?:image|build|extends|environment|env_file|command)$/.test(key);
   return [
     ...[...list(nodes, 'containers'), ...list(nodes, 'initContainers')].map(({ parent, node }) =>
       readPodContainer(source, parent, node),
     ),
     ...list(roots, 'services')
-      .filter(({ node }) => node.children.some(isService))
+      .filter(({ node }) => node.children.some(isServiceSetting))
       .map(({ parent, node }) => readService(source, parent, node)),
   ];
 });
@@ -227,17 +232,19 @@ const SWITCHES =
 
 /** @returns undefined if the command starts no container */
 export function readContainerCommand(source: Source, command: Launch & { words: Value[] }): Launch | undefined {
-  const tool = findContainerTool(command.words);
-  if (tool < 0) return undefined;
+  const toolIndex = findContainerTool(command.words);
+  if (toolIndex < 0) return undefined;
   // The tool's subcommand, as in `docker run`; -1 if it has none of these.
-  const verb = command.words.findIndex(({ text }, index) => index > tool && /^(?:run|create|exec)$/.test(text));
-  const words = command.words.slice(Math.max(tool, verb) + 1);
+  const verbIndex = command.words.findIndex(
+    ({ text }, index) => index > toolIndex && /^(?:run|create|exec)$/.test(text),
+  );
+  const words = command.words.slice(Math.max(toolIndex, verbIndex) + 1);
   // The image is the first word that is neither an option nor its value. What follows it belongs to the program.
-  const image = words.findIndex(({ text }, index) => {
+  const imageIndex = words.findIndex(({ text }, index) => {
     const before = words[index - 1]?.text ?? '';
     return !/^[-$]/.test(text) && (!/^-[^=]*$/.test(before) || SWITCHES.test(before));
   });
-  const options = image < 0 ? words : words.slice(0, image);
+  const options = imageIndex < 0 ? words : words.slice(0, imageIndex);
   const fields = readFlags(source, options, SWITCHES);
   const list = (...keys: string[]) => fields.flatMap(({ key, values }) => (keys.includes(key) ? values : []));
   const folder = command.folder ?? getFolder(source);
@@ -252,17 +259,17 @@ export function readContainerCommand(source: Source, command: Launch & { words: 
       ),
     ),
   ];
-  const run = command.words[verb];
+  const run = command.words[verbIndex];
   const createsContainer =
     run !== undefined &&
-    /(?:docker|podman|nerdctl|container) (?:run|create)$/.test(`${command.words[verb - 1]?.text} ${run.text}`);
+    /(?:docker|podman|nerdctl|container) (?:run|create)$/.test(`${command.words[verbIndex - 1]?.text} ${run.text}`);
   // A variable among the options, or --volumes-from, may add mounts that are not visible here. A word with a colon,
   // such as $PWD/certs:/certs, is the value of a mount instead.
   const hasAllMounts = createsContainer && !options.some(({ text }) => /^\$[^:]*$|^--volumes-from/.test(text));
   const passedVariables = list('-e', '--env');
   const networks = list('--network', '--net').map(({ text }) => text);
   const user = findText({ fields }, ['-u', '--user']);
-  const isDocker = createsContainer && command.words[tool]?.text.endsWith('docker') === true;
+  const isDocker = createsContainer && command.words[toolIndex]?.text.endsWith('docker') === true;
   // Only the command that creates a container shows its mounts, variables and network.
   if (run !== undefined && !createsContainer) {
     const fact = t`This command runs in a container. The doctor cannot see its files, variables and network.`;
@@ -280,12 +287,13 @@ export function readContainerCommand(source: Source, command: Launch & { words: 
     user: toUserId(user),
     container: {
       mounts,
+      // `mount` returns the edit that mounts further paths: here, -v options after the subcommand.
       ...(hasAllMounts && {
         mount: (paths) => append(run, paths.map((path) => ` -v ${quote(`${path}:${path}:ro`)}`).join('')),
       }),
       ...(createsContainer && { hasOwnNetwork: !networks.includes('host'), networks: { names: networks } }),
       // The image serves only to look up its default user.
-      image: isDocker && user === undefined ? words[image]?.text : undefined,
+      image: isDocker && user === undefined ? words[imageIndex]?.text : undefined,
       folder: findText({ fields }, ['-w', '--workdir']),
     },
   };

@@ -56,6 +56,7 @@ export class CopyUpdater implements ClientUpdater {
   readonly #run: ClientAccess;
   readonly #copies: readonly Copy[];
   readonly #connections: ClientConnections;
+  /** Finds out on the clients' hosts (`measure`) which programs need a restart to read a new CA. */
   readonly #restarts: Restarts;
   readonly #secrets = new Map<ClientKind, SecretPlan>();
   /** The last plan that was extended, and the result. The same actions do not cause another inspection. */
@@ -186,6 +187,10 @@ export class CopyUpdater implements ClientUpdater {
     return files;
   }
 
+  /**
+   * @param stamp names this run's backup folder
+   * @param touched the hosts that the run has changed. Each host that is written to is added
+   */
   async apply(options: ConvergeOptions, plan: Plan, stamp: string, touched: Set<string>): Promise<void> {
     const { profile } = this.#run;
     const inspections = this.#inspections;
@@ -194,9 +199,11 @@ export class CopyUpdater implements ClientUpdater {
     const write = async (each: Inspection) => {
       const { copy, transport } = each;
       const revoked = listRevokedSerials(plan);
-      const wanted = { replacesLeftovers: isRequested(options, copy), needsHelpers: true, revoked };
+      // `replacesLeftovers`: files of an earlier cluster may be overwritten. `needsHelpers`: missing helper scripts are
+      // installed even if nothing else changes.
+      const inspectOptions = { replacesLeftovers: isRequested(options, copy), needsHelpers: true, revoked };
       // The copy is inspected again, because its new certificate did not exist when the plan was made.
-      const { files, folders = [] } = (await inspectCopy(this.#run, copy, transport, wanted)).install;
+      const { files, folders = [] } = (await inspectCopy(this.#run, copy, transport, inspectOptions)).install;
       files.unshift(...(each.hostFiles ?? []));
       const secret = secrets.get(copy.kind);
       // The secret is written before the settings, whose presence marks the host as connected.
