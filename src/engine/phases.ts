@@ -66,6 +66,7 @@ export async function runPhases(runOfAllHosts: Run): Promise<RoundResult> {
   if (plan.actions.length === 0)
     return plan.waiting ? { outcome: 'waiting', waiting: plan.waiting } : verifyUnchanged(run, plan);
   if (!(await confirm(options, plan))) return { outcome: 'declined', plan, summary: [t`Nothing was changed.`] };
+  // The hosts that this run has changed. They decide whether an error means "failed" or "partly applied".
   const touched = new Set<string>();
   try {
     return await withLocks({ ...options, transports }, async (signal, guardedTransports, locks) => {

@@ -174,6 +174,7 @@ export class Identities {
         if (passphrase === undefined) return undefined;
         const key = this.#parse(data, passphrase);
         if (!(key instanceof Error)) {
+          // The id also stands for the account, so that the passphrase is not offered as a host's password.
           this.#prompter.rememberAccepted(question.id, question.id, path, passphrase);
           return key;
         }

@@ -91,16 +91,19 @@ function runChecks(test: ClientTest, probe?: Probe): Outcome {
   const { config } = test;
   // An unknown program is called "the client" in lowercase, because its name also appears mid-sentence.
   const program = config.program.id === 'other' ? { ...config.program, name: t`the client` } : config.program;
-  const named = { ...test, config: { ...config, program } };
+  const testWithName = { ...test, config: { ...config, program } };
   for (const { id, run } of CHECKS) {
-    const result = probe ? run(named, probe) : checkWithoutEndpoint(id, named);
+    const result = probe ? run(testWithName, probe) : checkWithoutEndpoint(id, testWithName);
+    // A result is a failure, undefined for a pass, 'irrelevant' if the check does not apply to this client, or
+    // 'skipped' if it could not be made.
     if (result === undefined) passed.push(id);
     else if (result === 'irrelevant') irrelevant.push(id);
     else if (result !== 'skipped') {
-      const found = probe?.isDiscovered && id !== 'settings' ? blameAdvertisedUrl(named, probe, result) : result;
-      const failure = applyDoubts(named, adviseInstalling(config, found), probe);
+      // `isDiscovered`: the client has this endpoint from the member list, not from its settings.
+      const found = probe?.isDiscovered && id !== 'settings' ? blameAdvertisedUrl(testWithName, probe, result) : result;
+      const failure = applyDoubts(testWithName, adviseInstalling(config, found), probe);
       if (failure === undefined) return { test, probe, passed, irrelevant, suspicion: found.title };
-      return { test: named, probe, passed, irrelevant, failure: { ...failure, check: id } };
+      return { test: testWithName, probe, passed, irrelevant, failure: { ...failure, check: id } };
     }
   }
   return { test, probe, passed, irrelevant };

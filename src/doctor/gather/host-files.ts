@@ -43,7 +43,7 @@ export class FileReport {
   get missingUser(): string | undefined {
     return this.#records.find(({ key }) => key === 'nouser')?.fields[0];
   }
-  /** The lines of each whole log that name the members, compressed with gzip. */
+  /** The entries of the member list that etcd logged at its start, from each whole log, compressed with gzip. */
   get memberEntries(): { data: Buffer }[] {
     return this.#records.filter(({ key }) => key === 'entries');
   }
@@ -179,9 +179,12 @@ function detectAlgorithm(spki: Buffer): string | undefined {
 
 export function buildDataDir(report: FileReport, path: string): NonNullable<MemberEvidence['dataDir']> {
   const { mode, owner, denied } = readMetadata(report, path);
-  // `room`: the file system's space. `alien`: a file of another owner. `writer`: the account and etcd version that
-  // wrote the data. `space`: the database's size, and when the data was created. `otherdatabase`: the running
-  // etcd has another database open than this one.
+  // The records:
+  // - `room`: "BLOCK_SIZE FREE_BLOCKS TOTAL_INODES FREE_INODES", and the type of the file system.
+  // - `alien`: the first file in the data that etcd's user does not own, and its owner.
+  // - `writer`: the account and etcd version that wrote the data.
+  // - `space`: the database's size in bytes, and when the data was created, in epoch seconds.
+  // - `otherdatabase`: the running etcd has another database open than this one.
   const [blockAndInodeCounts = '', fsType] = report.all('room', path)[0] ?? [];
   const [blockSize = 0, freeBlocks = Number.NaN, totalInodes = 0, freeFiles] = blockAndInodeCounts
     .split(' ')
@@ -196,6 +199,7 @@ export function buildDataDir(report: FileReport, path: string): NonNullable<Memb
     mode,
     owner,
     freeBytes: Number.isNaN(blockSize * freeBlocks) ? undefined : blockSize * freeBlocks,
+    // A file system without a fixed number of inodes reports 0 for both counts.
     freeFiles: totalInodes > 0 ? freeFiles : undefined,
     fsType: fsType || undefined,
     readOnly: report.has('readonly', path) || undefined,

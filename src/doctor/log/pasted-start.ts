@@ -37,7 +37,7 @@ const MAX_VALUE = 2048;
 /** "pi@pi1:~/etcd$ ", "[root@pi1 etcd]# ", "$ ". A bare "# " may be a comment, so it counts only before etcd itself. */
 const PROMPT =
   /^(?:\[?(?<user>[a-z_][\w.-]{0,31})@[\w.-]{1,253}(?:[: ](?<folder>[^\s$#\]]{1,999}))?\]? ?[$#]|\$|(?<root>#)(?= (?:\S*\/)?etcd +-)) +/;
-/** A command ends at an operator, a redirection or a comment. */
+/** One command of a row: the text up to an unquoted `;`, `&` or `|`. */
 const COMMAND = /(?:'[^']*'|"(?:[^"\\]|\\.)*"|\\.|\$\([^()]*\)|[^;&|'"\\])+/g;
 const REDIRECTION = /\s\d?>.*|\s<\s.*/;
 const ASSIGNMENT = /^([A-Za-z_]\w*)=(.*)$/s;

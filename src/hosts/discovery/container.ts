@@ -148,7 +148,7 @@ function parseExtraHosts(inspection: unknown): Record<string, string> | undefine
   return entries.length === 0 ? undefined : Object.fromEntries(entries);
 }
 
-/** Compose 1 names its files relative to the project's folder. */
+/** Reads the container's `com.docker.compose.*` labels. Compose 1 names its files relative to the project's folder. */
 function parseCompose(field: (name: string) => string, command: string): ComposeService | undefined {
   const [project, service, folder] = [field('project'), field('service'), field('working_dir')];
   if (project === '' || service === '' || !folder.startsWith('/')) return undefined;

@@ -68,8 +68,8 @@ export function planWithHistory(
 ): Plan {
   const plan = planInScope(withoutAbsentHosts(inputOfAllHosts), operation, history);
   if (!plan.skipped || !isRepair(inputOfAllHosts)) return plan;
-  // If the skipped hosts answer and the others need nothing, lost data is the only fault. A plan for all hosts stops with the ways
-  // to recover.
+  // If the skipped hosts answer and the others need nothing, lost data is the only fault. The run is then planned
+  // again with all hosts, because that plan stops with a finding that lists the ways to recover.
   const isLostDataTheOnlyFault =
     inputOfAllHosts.unreachable.length === 0 && plan.actions.length === 0 && !isBlocked(plan);
   return isLostDataTheOnlyFault ? planInScope(inputOfAllHosts, operation, history) : plan;

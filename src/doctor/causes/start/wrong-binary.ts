@@ -28,7 +28,12 @@ const detectWrongBinary = forEachMember(({ name, facts, notRunning }) => {
   return t`${notRunning.manager} on ${name} cannot execute etcd (status ${EXEC_FAILED}), and no etcd was found there.`;
 });
 
+/** The path of etcd, etcdctl or etcdutl, possibly in quotes. */
 const PROGRAM = String.raw`["'‘\`]?(?<program>[\w./~+-]{0,200}etcd(?:ctl|utl)?)["'’]?`;
+/**
+ * In this order: "fork/exec /opt/etcd: permission denied", "bash: ./etcd: Permission denied", and
+ * "zsh: permission denied: ./etcd".
+ */
 const EXECUTION_DENIED = [
   String.raw`(?:fork/exec|EXEC spawning|executable|run command|execute|unable to start|spawn|exec:?) ${PROGRAM}:? \(?(?:permission denied|EACCES)`,
   String.raw`(?:sh|zsh|sudo|env|line \d+): ${PROGRAM}: permission denied`,
@@ -103,6 +108,7 @@ function explainDenial(
   program: string,
 ): Pick<Observation, 'title' | 'instructions' | 'commands'> & { text: string[] } {
   const files = listFacts(printed, 'files').flatMap(({ fact }) => fact.filter((file) => isOnPath(file, program)));
+  // "Closed" means that the execute bit for other users is missing.
   const blockedFiles = files.filter(isClosed);
   if (blockedFiles.length > 0)
     return {
@@ -122,6 +128,7 @@ function explainDenial(
       ...MOVE_BINARIES,
     };
   const selinux = findLine(HAS_SELINUX);
+  // SELinux is blamed only if a pasted listing shows the program or a folder above it, with no mode at fault.
   if (selinux !== undefined && files.length > 0)
     return { title: t`SELinux does not allow systemd to run {program}`, text: [quoteLine(selinux)], ...RELABEL };
   return {
@@ -133,7 +140,8 @@ function explainDenial(
 
 /** The executable exists, but the kernel refuses to run it. Pasted listings, mounts and the distribution decide why. */
 const detectRefusedProgram: Check = (evidence) => {
-  const denials = evidence.source === 'lines' ? listDenials(evidence.lines) : [];
+  const isPastedText = evidence.source === 'lines';
+  const denials = isPastedText ? listDenials(evidence.lines) : [];
   const [first] = denials;
   if (first === undefined) return [];
   const { text, ...explained } = explainDenial(evidence, first.program);
