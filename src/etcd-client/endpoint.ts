@@ -173,6 +173,7 @@ export class EndpointClient extends KeyClient {
    * @throws EndpointError
    */
   async compact(revision: number): Promise<void> {
+    // Field 2 is `physical`: the answer waits until the old values are removed from the database.
     await this.#succeedsUnlessCompacted(
       this.request('KV/Compact', { 1: BigInt(revision), 2: true }, undefined, LONG_TIMEOUT),
     );
@@ -217,7 +218,7 @@ export class EndpointClient extends KeyClient {
       (answer) => ({
         revision: revision || (answer.messages(1)[0]?.number(3) ?? 0),
         hash: answer.number(2),
-        // A signed field: -1 if nothing was compacted.
+        // A signed field: -1 if nothing was compacted. `id` reads all 64 bits, as unsigned decimal text.
         compacted: Math.max(0, Number(BigInt.asIntN(64, BigInt(answer.id(3))))),
       }),
       LONG_TIMEOUT,

@@ -60,6 +60,7 @@ export class HostKeys {
   async algorithms(target: SshTarget): Promise<ServerHostKeyAlgorithm[]> {
     const entries = dropReplaced(await this.#readEntries(target), getName(target));
     const isKnown = entries.some(({ names }) => coversName(names, getName(target)));
+    // A member at a new address still has the keys that were recorded for its former one.
     const { knownHostsHost, knownHostsPort } = isKnown ? target : (this.#findMember(target)?.target ?? target);
     return listHostKeyAlgorithms(entries, knownHostsHost, knownHostsPort);
   }
@@ -96,6 +97,7 @@ export class HostKeys {
     const allEntries = await this.#readEntries(target);
     const currentEntries = dropReplaced(allEntries, knownHostsName);
     const verdict = verifyHostKey(currentEntries, target.knownHostsHost, target.knownHostsPort, key);
+    // A key that was accepted earlier in this run stays `new` until it is in the file.
     if (verdict.state === 'known') return this.#findUnrecorded(knownHostsName, key) ? 'new' : 'known';
     if (verdict.state === 'revoked')
       throw createRevokedError(target, key, `${verdict.entry.file}:${verdict.entry.line}`);
@@ -165,8 +167,8 @@ export class HostKeys {
     // A marker is @revoked or @cert-authority.
     const unmarkedEntries = allEntries.filter(({ marker }) => marker === undefined);
     const formerEntries = unmarkedEntries.filter(({ names }) => coversName(names, getName(target)));
-    const owner = unmarkedEntries.find((entry) => entry.key.equals(key) && !formerEntries.includes(entry));
-    if (owner) throw createMovedError(target, owner, old);
+    const otherHostEntry = unmarkedEntries.find((entry) => entry.key.equals(key) && !formerEntries.includes(entry));
+    if (otherHostEntry) throw createMovedError(target, otherHostEntry, old);
     const change: ChangedHostKey = {
       ...describeKey(target, key),
       old: { fingerprint: formatFingerprint(old.key), place: `${old.file}:${old.line}` },

@@ -57,8 +57,9 @@ export function formatPlan(plan: Plan, { diff = false }: { diff?: boolean } = {}
 }
 
 function describeEmptyPlan(plan: Plan): string {
-  // `waiting`: an external CA has yet to sign certificates. "Unmet" findings name parts of the profile not in effect.
+  // `skipped`: a repair leaves some hosts out. `waiting`: an external CA has yet to sign certificates.
   if (plan.skipped && !plan.waiting) return t`nothing to do on the other hosts.`;
+  // "Unmet" findings name parts of the profile that are not in effect.
   if (!plan.renewal && listUnmet(plan).length > 0)
     return t`the hosts do not match the profile, and a replay cannot change that.`;
   if (plan.waiting) return t`nothing to do until the certificates arrive.`;

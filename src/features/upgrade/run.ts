@@ -159,6 +159,7 @@ async function runUpgrade(
     folderOption: '--snapshots',
   };
   let snapshotFile: string | undefined;
+  // `begin` runs once a plan is accepted, before any change. A second plan calls it again, and reuses the snapshot.
   const begin: Operation['begin'] = async (run, transports) => {
     const { takeSnapshot } = await import('../snapshots/file/take.ts');
     snapshotFile ??= (await takeSnapshot(run, transports, destination)).file;

@@ -147,6 +147,7 @@ async function askText(prompter: Prompter, state: WizardState, options: PlainWiz
   const preset = getPreset(state);
   const canBeCleared =
     preset !== '' && (question.kind === 'list' || question.validate('', state.answers, state.context) === undefined);
+  // `state.typed` keeps text that was not accepted, so that the user can correct it.
   const rejected = state.typed[question.id];
   const typed = await prompter.text(
     `${preset === '' ? '' : `[${cleanLine(preset)}]`}${canBeCleared ? t` (- for none)` : ''}> `,

@@ -119,10 +119,10 @@ function rateMatch(etcd: EtcdInstance, { name, clientUrl, peerUrl }: MemberTarge
 /** Settings with ports that a user may give as the client port, although the last two serve only HTTP. */
 const CLIENT_PORTS = ['listen-client-urls', 'listen-client-http-urls', 'listen-metrics-urls'];
 
-/** @param b a URL, or only a port */
-const isSameTarget = (a: string, b: string): boolean => {
+/** @param wanted a URL, or only a port such as ":2379" */
+const isSameTarget = (configuredUrl: string, wanted: string): boolean => {
   const bare = (url: string) => url.trim().replace(/^https?:\/\/|\/$/g, '');
-  return bare(a) === bare(b) || parsePort(a) === b;
+  return bare(configuredUrl) === bare(wanted) || parsePort(configuredUrl) === wanted;
 };
 
 /** Returns ":2379" of a URL. */
@@ -151,7 +151,8 @@ function createInstance(discovery: Discovery, manager?: EtcdService, running?: E
     ? resolveSettings({ ...locateSources(process, launch), configFile, version })
     : stoppedSettings;
   if (effective === undefined) return [];
-  // If its environment is unreadable, a default may be overridden there.
+  // If its environment is unreadable, a default may be overridden there. That does not apply if a service manager shows
+  // the environment, or with a configuration file, which makes etcd ignore it.
   if (process?.isEnvironmentHidden && !manager && !effective.configFile)
     effective.settings = effective.settings.filter(({ kind }) => kind !== 'default');
   if (process && settingsOnDisk) effective.settings = markChangedSettings(effective, settingsOnDisk);

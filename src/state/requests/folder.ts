@@ -39,7 +39,7 @@ interface RunInfo {
   stamp: string;
   /** The profile as the user typed it, for printed commands. */
   profileArg: string;
-  /** Continues this run, if it changes the cluster's members. */
+  /** Set if this run changes the members: the command that installs the certificates instead of a replay. */
   command?: string;
 }
 
@@ -138,7 +138,7 @@ export class RequestFolder {
         const path = join(this.folder, name);
         try {
           const { bytes } = await readRegularFile(path, MAX_RESPONSE_BYTES);
-          // The CA's operator may have overwritten the request with the certificate.
+          // A request is recognized by its content, because the CA's operator may overwrite it with the certificate.
           return ownRequests.get(name) === removeWhitespace(bytes.toString('latin1'))
             ? []
             : [parseCaResponse(name, bytes)];

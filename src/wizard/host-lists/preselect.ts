@@ -2,6 +2,10 @@
  * Decides which hosts of an imported list (an inventory, a network scan, a DHCP table) are meant to run etcd. The rules
  * run from the strongest evidence to the weakest, and each narrows down the hosts that the previous ones left. A
  * `doubt` means that the user has to confirm the result. A "series" is a set of names such as pi1, pi2 and pi3.
+ *
+ * `findRole` guesses a role from the name of a host or a group. `server` (also "master") implies etcd only next to
+ * an `agent` (also "worker") or to hosts in no group. `appliance` is a router, a phone or the like, and `other` a
+ * computer with another job.
  */
 import { isIP } from 'node:net';
 import { t } from '../../base/language.ts';
@@ -109,7 +113,9 @@ const byFacts: Rule = (hosts, { isSurvey }) => {
     const isJump = jumpHosts.has(address) || jumpHosts.has(name);
     if (isJump && [name ?? '', ...each.groups].some((word) => findRole(word) === 'other')) return t`jump host`;
     if (!isSurvey) return undefined;
-    if (hasIps && !hasAddress(each) && !address.includes('.')) return t`no IP address`;
+    const isBareName = !hasAddress(each) && !address.includes('.');
+    if (hasIps && isBareName) return t`no IP address`;
+    // `validateAddress` objects to loopback, link-local, multicast and similar addresses.
     if (isIP(address) !== 0 && validateAddress(address) !== undefined) return t`not the address of another host`;
     if (address.endsWith('.255') && name === undefined) return t`broadcast address`;
     return hosts.length > 1 && isRouter(each, addresses) ? t`probably the router` : undefined;
@@ -297,7 +303,10 @@ function isOneCluster(hosts: readonly FoundHost[], series: readonly FoundHost[],
   if (!hasVendors && areAdjacent(hosts) && !breaksSeries) return true;
   // Only up to three hosts pass on the weaker signs below.
   if (hosts.length > SMALLEST_CLUSTER) return false;
+  // Hosts that remain of a longer list must have the same hardware or, if no vendor is known, at least one name. A
+  // series among only some of them means that the other one stands out.
   if (isRemainder) return series.length === 0 && (hasVendors ? isSameHardware : namedHosts.length > 0);
+  // These hosts are the whole list. They pass, unless the list has vendors and some host has no name.
   return !hasVendors || namedHosts.length === hosts.length;
 }
 

@@ -98,6 +98,7 @@ const detectStoppedMember = forEachMember((member, evidence) => {
   const refused = dials.filter(isRefused);
   if (refused.length === 0 || dials.some(hasReachedTls)) return [];
   if (hasNoEtcd(member) && evidence.source !== 'profile') return describeMissingEtcd(member, refused);
+  // If the profile's cluster has never run (`isNotSetUp`), a host without etcd has lost nothing.
   if (hasNoEtcd(member) && !evidence.isNotSetUp)
     return report(
       'proved',
@@ -131,8 +132,10 @@ const HAS_LEADER = /became leader|(?:elected|changed) leader|has already been bo
 
 /** Elections of a cluster whose other members have not been started yet. */
 const detectNeverLed: Check = inPastedText(({ lines }) => {
+  // `NEVER_LED` matches a vote request of a member whose log has only its first entries, one for each member (`size`).
   const electionLines = lines.filter(({ raw }) => NEVER_LED.test(raw));
   const size = Number(NEVER_LED.exec(electionLines[0]?.raw ?? '')?.groups?.size);
+  // `HAS_REASON` matches errors with a more specific cause, such as a TLS error or a refused connection.
   const isExplained = lines.some(
     (line) => HAS_REASON.test(line.raw) || isAboutPeers(line) || HAS_LEADER.test(line.raw),
   );
@@ -297,7 +300,8 @@ export const memberDown: Cause = {
         'oc -n openshift-etcd logs etcd-{host} -c etcd --tail 50',
       ],
     },
-    // With TLS, etcd does not drain gRPC requests when it stops.
+    // With TLS, etcd does not drain gRPC requests when it stops. After an HTTP status, as in "404 (Not Found);
+    // malformed header", the message belongs to the cause proxy-without-http2.
     {
       match: /(?<!\); )malformed header: missing HTTP content-type|server closed the stream without sending trailers/,
       certainty: 'possible',

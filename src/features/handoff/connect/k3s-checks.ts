@@ -72,7 +72,7 @@ const hasClosedPorts = ({ facts, found }: ProgramHost): boolean => facts.firewal
  * Stops on a host whose K3s has its data elsewhere. Any K3s that has run has data somewhere, so it gets the settings only if it
  * is known to use this etcd.
  */
-function checkData({ host, found, facts, isNew }: ProgramHost): Findings {
+function checkData({ host, found, facts, isNew: isNewToThisCluster }: ProgramHost): Findings {
   const find = (key: string) => found.get(key)?.[0];
   const remedy = [t`Choose other hosts. To start over on this one, back up your workloads and uninstall K3s first.`];
   const what = t`K3s on ${host.name} already has a datastore, and its data would not be moved.`;
@@ -88,7 +88,7 @@ function checkData({ host, found, facts, isNew }: ProgramHost): Findings {
   }
   if (facts.files[DROP_IN] !== undefined) {
     // The wizard's drop-in file is there. Only a K3s that has run with it and is being connected anew needs a warning.
-    if (!isNew || !found.has('ran')) return [];
+    if (!isNewToThisCluster || !found.has('ran')) return [];
     return warn('k3s-was-connected', [host], {
       what: t`K3s on ${host.name} was connected to an etcd before.`,
       why: t`It gets the objects that this cluster has now. If there are none, it starts as an empty cluster.`,
