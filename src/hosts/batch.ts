@@ -94,7 +94,7 @@ export class Batch {
     return [...this.#remaining];
   }
 
-  /** Begins the call with an unchecked password. The result is that of `CHECK_PASSWORD_SCRIPT`. */
+  /** Begins the call with an unchecked password. The result is that of `CHECK_PASSWORD_SCRIPT` (privilege.ts). */
   checkPassword(options: ExecOptions): Promise<ExecResult> {
     return runCommand(this.#host, options, async () => {
       this.#restartIdleTimer();
@@ -159,6 +159,7 @@ export class Batch {
   #beginStep({ label }: ExecOptions, isCheck: boolean): RunningCommand {
     // The error for a lost connection names the step.
     this.#options.label = label;
+    // BOOT reads batch.sh from the input and runs it.
     const script = isCheck ? PASSWORD_CHECK + BOOT : BOOT;
     this.#callResult ??= this.#call(script, this.#options, (command) => this.#attach(command)).finally(() =>
       this.end(),

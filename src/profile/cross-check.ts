@@ -21,6 +21,7 @@ export function checkAcrossFields(parsed: Parsed): ProfileProblem[] {
   checkInstallation(parsed, report);
   checkSnapshotFolder(parsed, report);
   const { ca, certificates } = parsed;
+  // In the texts for `reportRepeated`, % stands for the earlier item.
   reportRepeated(
     report,
     ['etcd', 'archives'],

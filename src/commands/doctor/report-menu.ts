@@ -105,6 +105,7 @@ export function buildEndpointsEntry(tools: MenuTools, known: EndpointsTarget): P
  */
 function createEndpointsMenu(tools: MenuTools, pasted?: DoctorReport) {
   const memory = getMemory(tools);
+  // After a pasted error, a check continues in the guide, which asks for the failing client if the members are fine.
   const buildGuidedCheck = (target: ClusterTarget) =>
     buildStepEntry(tools, () => findFault(tools.services.doctor, { pasted, memory }, target));
   let entries: PlainMenuEntry[] = [];
@@ -134,10 +135,10 @@ function createEndpointsMenu(tools: MenuTools, pasted?: DoctorReport) {
             detail: t`continues with the cluster’s profile`,
             ...(pasted ? buildGuidedCheck({ profile }) : buildDiagnosisEntry(tools, profile)),
           };
-    const perform = (work: NonNullable<DoctorReport['repair']>, earlier?: DoctorReport) => async () => {
+    const perform = (work: NonNullable<DoctorReport['repair']>, compareWith?: DoctorReport) => async () => {
       const end = await work({ ...(await createJob(tools)), ...createRepairHooks(tools) });
       if (end.outcome === 'declined') tools.prompter.print(t`Nothing was changed.`);
-      else show(target, end.report, earlier);
+      else show(target, end.report, compareWith);
     };
     // `keepUnchecked` adds the earlier findings that this check could not test again, so the next comparison has them.
     entries = listReportEntries(tools, report, {
@@ -188,23 +189,25 @@ export function buildDiagnosisEntry(
   /** The earlier report with which the current one is compared. */
   let comparedReport: DoctorReport | undefined;
   /**
-   * @param before after a fix: the report that led to it
-   * @param previous after "Check again": the report that was shown until then
+   * @param beforeFix after a fix: the report that led to it
+   * @param beforeRecheck after "Check again": the report that was shown until then
    */
-  const inspect = async (before?: DoctorReport, previous?: DoctorReport) =>
-    show(await diagnose(tools, isSaved ? { profile: name } : cluster, before), before, previous);
-  const show = async (found: DoctorReport, before?: DoctorReport, previous?: DoctorReport) => {
+  const inspect = async (beforeFix?: DoctorReport, beforeRecheck?: DoctorReport) =>
+    show(await diagnose(tools, isSaved ? { profile: name } : cluster, beforeFix), beforeFix, beforeRecheck);
+  const show = async (found: DoctorReport, beforeFix?: DoctorReport, beforeRecheck?: DoctorReport) => {
     report = found;
-    comparedReport = before ?? (previous && keepUnchecked(comparedReport, previous));
-    printContext(tools, { ...report, pasted }, previous && comparedReport);
-    if (before !== undefined)
-      for (const line of toTexts(renderChange(before, report, tools.prompter.cells))) io.out(line);
+    comparedReport = beforeFix ?? (beforeRecheck && keepUnchecked(comparedReport, beforeRecheck));
+    // `printContext` lists what was resolved after "Check again". After a fix, `renderChange` compares the reports.
+    printContext(tools, { ...report, pasted }, beforeRecheck && comparedReport);
+    if (beforeFix !== undefined)
+      for (const line of toTexts(renderChange(beforeFix, report, tools.prompter.cells))) io.out(line);
     // For a cluster that needs recovery, a menu of its own replaces the report, except for scripts.
     const offersRecovery = report.recovery !== undefined && io.interactive;
     recoveryMenu = offersRecovery ? await import('../../features/members/recovery-menu.ts') : undefined;
     if (!offersRecovery) printReport(tools, report);
   };
   let recoveryMenu: typeof import('../../features/members/recovery-menu.ts') | undefined;
+  // After a recovery the report is outdated, and its choices must no longer be offered.
   const close = () => {
     report = undefined;
   };

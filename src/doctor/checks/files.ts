@@ -147,7 +147,7 @@ export function isReadByEtcd(evidence: Evidence, host: string, path: string | un
   const { startedAt = 0 } = process ?? {};
   if (file === undefined || versions.length !== 1 || notRunning !== undefined) return false;
   // The file counts only if the doctor can parse all of it. One that no parser reads was replaced after the start,
-  // whatever its date is (cp -p, rsync).
+  // whatever its date is (cp -p, rsync). A certificate that only Go rejects is in both `certificates` and `malformed`.
   const { certificates, malformed = [], modifiedAt = startedAt } = file;
   return modifiedAt < startedAt && malformed.length > 0 && certificates.length >= malformed.length;
 }

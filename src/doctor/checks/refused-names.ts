@@ -43,6 +43,7 @@ function readRefusal(line: LogLine): NameRefusal | undefined {
     const { wanted, has = '', dns, lookup } = match.groups ?? {};
     const quotedNames = [...has.split(', '), ...(dns ?? '').split(/["\s]+/)].filter((name) => name !== '');
     const names = line.names === undefined ? quotedNames : [...line.names.ips, ...line.names.dns];
+    // Only etcd's check of a caller's address has the wording with DNSNames.
     const isByAcceptor = line.side === 'acceptor' || dns !== undefined;
     return { line, ...(wanted !== undefined && { wanted }), names, isByAcceptor, isLookup: lookup !== undefined };
   }
@@ -98,8 +99,11 @@ function listSharedCertificates(all: readonly NameRefusal[], evidence: Evidence)
     // Kubespray lists all members in every certificate, and the error shows only the addresses.
     if (owners.length > 1 || haveOwnKeys(unique([...owners, ...presenters]), evidence)) return false;
     // One host may have a name, an IPv4 and an IPv6 address.
-    const isOfSeveral = [...groupBy(presenters, getAddressKind).values()].some(({ length }) => length > 1);
-    return isOfSeveral || alike.some(({ wanted = '' }) => isOfAnother(owners, findMemberAt(evidence, wanted)?.name));
+    const hasSeveralPresenters = [...groupBy(presenters, getAddressKind).values()].some(({ length }) => length > 1);
+    return (
+      hasSeveralPresenters ||
+      alike.some(({ wanted = '' }) => isNotAnOwner(owners, findMemberAt(evidence, wanted)?.name))
+    );
   });
   return new Set(shared.map(([key]) => key));
 }
@@ -116,7 +120,7 @@ function haveOwnKeys(names: readonly string[], evidence: Evidence): boolean {
   return unique(keys).length === names.length;
 }
 
-const isOfAnother = (owners: readonly string[], presenter: string | undefined): boolean =>
+const isNotAnOwner = (owners: readonly string[], presenter: string | undefined): boolean =>
   presenter !== undefined && owners.length > 0 && !owners.includes(presenter);
 
 interface Decision {
@@ -145,7 +149,8 @@ function decideCause(refusal: NameRefusal, shared: ReadonlySet<string>): Decisio
   if (names.includes(`${wanted}.`)) return undefined;
   if (isOfPeers(refusal)) return { id: 'peer-san-missing' };
   if (line.program === 'etcd')
-    // A gRPC error in etcd's own log is from its gateway, which dials its own client port.
+    // A gRPC error in etcd's own log is from its gateway, which dials its own client port. Any other
+    // connection that etcd makes is probably to a peer.
     return /grpc|addrConn|transport: /.test(line.raw) ? undefined : { id: 'peer-san-missing', certainty: 'likely' };
   // routine-warnings.ts reports a client that looked for the name of another endpoint.
   return verifiesOtherEndpoint(refusal) ? undefined : { id: 'server-san-missing' };
@@ -181,6 +186,7 @@ export function matchRefusedNames(lines: readonly LogLine[], evidence: Evidence)
       id: verdict.id,
       // `isOwn`: etcd or its client logged the line about what it saw itself.
       certainty: isStated && group.some(({ refusal: { line } }) => line.isOwn) ? 'proved' : 'likely',
+      // A decisive finding is listed first, even if it is not proved.
       ...(isStated && { isDecisive: true }),
       ...(verdict.id === 'peer-san-missing' && isForLoopbackOnly(refusal) && { remedy: FOR_LOOPBACK_ONLY }),
       hosts: host === undefined ? [] : [host],

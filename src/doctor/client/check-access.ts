@@ -314,6 +314,7 @@ export const checkLimits: ClientCheck = (test, probe) => {
 };
 
 function providePkcs8(test: ClientTest): Remedy {
+  // For this program, `findKeyFile` returns only a PKCS#8 file, such as one that the user has already converted.
   const converted = test.files.certificate && findKeyFile(test, test.files.certificate);
   if (converted !== undefined) return { words: t`Use the converted key.`, change: { key: converted.path } };
   return { words: t`Convert the key.`, ...convertFile(test, 'key', '-pkcs8', ['pkcs8', '-topk8', '-nocrypt']) };

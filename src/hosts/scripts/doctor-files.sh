@@ -5,6 +5,8 @@
 ## - `inside`: its path in the container, if there is one. `from`: the host's folder that is mounted there.
 ## - `place`: where this script can read it; set by `look`.
 ## Afterwards, the last part tests whether etcd's user can access the files.
+## `say` (shell-helpers.sh) prints one record of the answer. doctor-files.ts fills in the names between at signs: FILE
+## and LOG are limits in bytes, and WALK is the text of doctor-files-walk.sh.
 . ./shell-helpers.sh
 . ./accounts.sh
 . ./doctor-files-batch.sh
@@ -114,6 +116,8 @@ AAAA
 ## `key_file`: reports a key file's PEM labels and its public key. The private key never leaves the host.
 key_file() {
   look file || return 0
+  ## `marks` gets `label NAME` for each PEM block, `whole begin` and `whole end` for a key's intact markers, and
+  ## `encrypted`. `keep_lines` puts the first of these lines into `kept`.
   # Go requires markers on lines of their own.
   marks=$(sed -n -e 'h;s/.*-----BEGIN \([A-Z0-9 ]*\)-----.*/label \1/p' \
     -e 'g;/^-----BEGIN [A-Z0-9 ]*PRIVATE KEY-----[[:space:]]*$/s/.*/whole begin/p' \
@@ -171,6 +175,7 @@ data_writer() {
   database=$path/member/snap/db
   [ -f "$database" ] && [ -r "$database" ] || return 0
   versions=$(tr -cs 'A-Za-z0-9.' '\n' <"$database" | briefly grep -oE 'clusterVersion3\.[0-9]+')
+  ## grep exits with 1 if it finds no version, and with more after an error or the time limit.
   # 1: the cluster has never had a leader.
   [ $? -le 1 ] || return 0
   say writer "$path" "$(stat -L -c %U "$database")" "$(printf '%s\n' "$versions" | sed 's/^clusterVersion//' | sort -t. -k2,2n | tail -n 1)"
@@ -205,6 +210,7 @@ unit_log() {
   esac
 }
 # file_log PATTERN [WORDS]
+## WORDS is `words:PATTERN`, as for `unit_log`. Then only matching lines are sent.
 file_log() {
   # The newest two files of a pattern. Patterns have no blanks.
   case $1 in
@@ -281,6 +287,7 @@ for question in $questions; do
     namesake) find_namesakes "$path" "$inside" ;;
     cakey) given_key ;;
     users) find_users ;;
+    ## Looks for a program in PATH, and else in the folder that is the second value.
     tool) say tool "$path" "$(command -v "$path" || command -v "$inside/$path")" ;;
     data) data_folder ;;
     writer) data_writer ;;

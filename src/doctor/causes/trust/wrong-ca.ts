@@ -58,7 +58,8 @@ const detectUnacceptableCa: Check = (evidence) =>
     const [leaf] = certificates;
     if (leaf === undefined || names.length === 0 || !isRefusedByCa(dial)) return [];
     if (certificates.some(({ issuer }) => names.includes(issuer))) return [];
-    // These two tests find more specific causes: a CA file that etcd has not reloaded, or a broken chain.
+    // The next two conditions leave the refusal to more specific causes: a CA file that etcd has not reloaded, or a
+    // broken chain.
     if (detectOutdatedCa(evidence).some(({ hosts }) => hosts?.includes(to))) return [];
     if (isShownByHandshakes(evidence, ['intermediate-missing', 'ca-not-a-ca'])) return [];
     return {

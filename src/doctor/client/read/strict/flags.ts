@@ -1,6 +1,7 @@
 /**
  * Finds the mistakes for which etcdctl, curl, wget and kube-apiserver refuse their command line, and returns them as
- * notes (see ../notes.ts).
+ * notes (see ../notes.ts). `refused`, `notAllowed`, `invalid` and `missing` build faults. `unseen` and `notKnown` build
+ * gaps, which say only that the doctor cannot check something. Offset -1 means that a value is not in the text.
  */
 import { posix } from 'node:path';
 import { t } from '../../../../base/language.ts';
@@ -108,6 +109,7 @@ function reportUnknownSubcommand(source: Source, word: Value, known: string[]): 
   if (typo !== undefined) return typo;
   // Another version may have this subcommand. The word is not shown, because it may be a password.
   if (/^[a-z-]+$/.test(word.text)) return unseen(word.start, t`The doctor does not know this subcommand.`);
+  // No version has a subcommand with other characters. The empty name is shown as "…".
   return notAllowed({ ...named, name: '' });
 }
 
@@ -115,6 +117,7 @@ function checkSnapshotEndpoints(section: Section): Note[] {
   const endpoints = findField(section, ['--endpoints', 'ETCDCTL_ENDPOINTS']);
   const [one, another] = endpoints ? listAddresses(endpoints) : [];
   if (one === undefined || another === undefined) return [];
+  // The fix keeps the first endpoint. `write` quotes it for its place in the text.
   const splices = endpoints?.key === '--endpoints' ? replace(one.value, one.value.write(one.item)) : undefined;
   return [refused(one.value.start, t`"snapshot save" takes exactly one endpoint.`, splices)];
 }
@@ -266,6 +269,7 @@ export function checkApiServer(source: Source, section: Section): Note[] {
   // be known.
   const flags = listFlags(section).filter(({ key }) => !key.includes('_'));
   const absent = SERVICE_ACCOUNT.filter((key) => !flags.some((flag) => flag.key === key));
+  // An external signer replaces the key files.
   const isIncomplete = absent.length === 1 && !findField(section, ['--service-account-signing-endpoint']);
   return [
     ...flags.flatMap((flag) =>
