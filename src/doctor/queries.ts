@@ -149,7 +149,10 @@ export const hasListedMember = ({ memberList = [] }: MemberEvidence, other: Memb
 export const isSameCluster = (one: MemberEvidence, other: MemberEvidence): boolean =>
   hasListedMember(one, other) && hasListedMember(other, one);
 
-/** The peer URLs at which `from` dials `to`: from its member list, else from its settings, else from the evidence. */
+/**
+ * The peer URLs at which `from` dials `to`. They come from the member list of `from`, else from its --initial-cluster,
+ * else they are the `peerUrl` of `to`.
+ */
 export function getPeerUrls(from: MemberEvidence | undefined, to: MemberEvidence): UrlParts[] {
   if (from !== undefined && !isSameCluster(from, to)) return [];
   const listedUrls = findListed(from?.memberList ?? [], to)?.peerUrls ?? [];
@@ -163,8 +166,8 @@ export function getPeerUrls(from: MemberEvidence | undefined, to: MemberEvidence
       ? url
       : [],
   );
-  const fromEvidence = to.peerUrl === undefined ? [] : [to.peerUrl];
-  const fallback = initialMembers.length > 0 ? initialUrls : fromEvidence;
+  const targetsOwnUrls = to.peerUrl === undefined ? [] : [to.peerUrl];
+  const fallback = initialMembers.length > 0 ? initialUrls : targetsOwnUrls;
   const urls = listedUrls.length > 0 ? listedUrls : fallback;
   return unique(urls).flatMap((url) => parseUrl(url) ?? []);
 }
@@ -200,6 +203,7 @@ const SMALL_WORDS =
   /\b(?:the|an?|my|our|is|was|were|has|have|had|only|this|that|and|but|of|from|with|without|i|we|it|now|after)\b/gi;
 const MIN_SMALL_WORDS = 2;
 
+/** Whether the line is the user's prose: the parser says so, or it is no log line or setting and has small words. */
 const isSentence = ({ raw, isProse, isSetting, program, level }: LogLine): boolean =>
   isProse === true ||
   (program === 'unknown' &&
@@ -221,5 +225,6 @@ export function findCommand(lines: readonly LogLine[], begin: RegExp): { rows: r
   return { rows, text: rows.map(({ raw }) => raw.replace(/\\\s*$/, '')).join(' ') };
 }
 
+/** Whether etcd logged the line about an incoming connection (`acceptor`) that is not known to be a peer's. */
 export const rejectsClient = ({ program, side, port }: LogLine): boolean =>
   program === 'etcd' && side === 'acceptor' && port !== 'peer';

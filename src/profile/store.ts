@@ -166,6 +166,7 @@ export class ProfileStore {
     const newText = writeProfile(file);
     const { profile } = readProfile(newText, t`The profile "${cleanLine(String(file.name)).slice(0, 63)}"`);
     const existingText = await this.#readExisting(profile.name, options.replace === true);
+    // Only a new profile is refused: earlier releases saved URLs with secrets, and those profiles must keep working.
     if (existingText === undefined) refuseSecrets(file);
     return this.#write(profile.name, existingText === undefined ? newText : rewriteProfile(existingText, file));
   }

@@ -1,4 +1,7 @@
-/** Renders the certificates page: the table, where its data comes from, its warnings, and the details of one row. */
+/**
+ * Renders the certificates page: the table, where its data comes from, its warnings, and the details of one row.
+ * `cells` is the width of the window.
+ */
 
 import { formatCertificate, getClientName } from '../../../src/base/certificate-name.ts';
 import { formatDays, formatDaysLeft, formatRelativeTime } from '../../../src/base/format.ts';

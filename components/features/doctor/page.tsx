@@ -96,6 +96,7 @@ class DoctorScreens {
     this.#memory = props.memory ?? new DoctorMemory();
   }
 
+  /** `look` diagnoses at once, as after a fix. `report` shows a report again after the user has declined its fix. */
   start(): void {
     const { start, onBack } = this.#props;
     if (start.at === 'choose') this.#showMenu();
@@ -103,11 +104,7 @@ class DoctorScreens {
     else if (start.at === 'look')
       this.#diagnose(start.target, { before: start.before, pasted: start.before?.pasted, isAfterFix: true });
     else
-      this.#showReport(start.report, onBack, {
-        target: start.target,
-        pasted: start.report.pasted,
-        message: UNCHANGED,
-      });
+      this.#showReport(start.report, onBack, { target: start.target, pasted: start.report.pasted, message: UNCHANGED });
   }
 
   readonly #showMenu = (): void => {
@@ -201,13 +198,14 @@ class DoctorScreens {
 
   #askEndpoints(suggested?: EndpointsTarget): void {
     const origin = this.#showMenu;
-    const known = this.#props.services.readEndpoints();
+    const fromEnvironment = this.#props.services.readEndpoints();
+    // `isGuided`: the TLS files are optional. `instance`, the choice among a host's clusters, is made anew.
     const diagnose = (typedTarget: EndpointsTarget) =>
       this.#diagnose({ ...typedTarget, isGuided: true, instance: undefined }, { origin });
     this.#show(
       <DoctorEndpoints
-        initial={this.#memory.fillForm(suggested ?? known)}
-        known={known}
+        initial={this.#memory.fillForm(suggested ?? fromEnvironment)}
+        known={fromEnvironment}
         onDiagnose={diagnose}
         onBack={origin}
       />,
@@ -243,8 +241,8 @@ class DoctorScreens {
         prompts={prompts}
         onUser={
           typedTarget &&
-          ((user, connected) =>
-            this.#diagnose({ ...typedTarget, ssh: switchUser(typedTarget.ssh, user, connected) }, options))
+          ((user, connectedHosts) =>
+            this.#diagnose({ ...typedTarget, ssh: switchUser(typedTarget.ssh, user, connectedHosts) }, options))
         }
         onDone={finish}
         onFailed={(error) => this.#show(<ErrorScreen error={error} onBack={back} />)}
@@ -326,6 +324,7 @@ class DoctorScreens {
       else onRecover?.({ to: 'adopt', login: ownCluster?.login });
     };
     const typedTarget = target && 'endpoints' in target ? target : undefined;
+    const isSandbox = target && 'embedded' in target;
     const logIn = (to: EndpointsTarget) => check(addLogins(to, otherLogins?.logins ?? []));
     const clientLocation = typedTarget && pasted && locateClient(typedTarget);
     const testClient = () => this.#guide(startGuide(services, { ...context, profile, ...clientLocation }), returnHere);
@@ -341,7 +340,7 @@ class DoctorScreens {
         onMembers={openPage('members')}
         onRestore={openPage('restore')}
         onRetry={target && (() => this.#checkAgain(target, report, shown))}
-        onTestClient={target && 'embedded' in target ? undefined : testClient}
+        onTestClient={isSandbox ? undefined : testClient}
         onPaste={this.#startOver}
         onBack={back}
       />,

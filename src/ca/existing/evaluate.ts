@@ -154,7 +154,7 @@ const checkExtendedUsage: Rule = (input) =>
 /** Checks every name on its own, so that one finding lists all excluded names. */
 const checkNameConstraints: Rule = (input) =>
   checkCaAndChain(input, 'names', (certificate) => {
-    // Tests a made-up leaf that has only these names.
+    // Tests a made-up leaf that has only these names. It needs a `rawSan`, because a leaf without one is skipped.
     const isExcluded = (dnsNames: string[], ipAddresses: string[]) =>
       findConstraintViolation([{ info: { dnsNames, ipAddresses }, rawSan: Buffer.alloc(0) }, certificate]);
     const excluded = input.due.flatMap(({ dnsNames, ipAddresses }) => [

@@ -3,7 +3,8 @@
  * names up as a container would.
  *
  * A container's `networks` are those that it has joined, each with its address and names there. Its `network` has its
- * addresses and published ports, and is absent if it uses the host's network.
+ * addresses and published ports, and is absent if it uses the host's network. A `fixedAddress` is one that the
+ * container gets at every start, so it is known even while the container is stopped.
  */
 
 import { t } from '../../base/language.ts';

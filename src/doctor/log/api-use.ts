@@ -66,6 +66,7 @@ const getUsualVersion = memoizeByLog((lines): ApiVersion | undefined => {
   for (const { raw } of lines) {
     const { command = '' } = ETCDCTL.exec(raw)?.groups ?? {};
     if (/\bexport ETCDCTL_API=/.test(raw)) return getGivenVersion(raw);
+    // ETCDCTL_API without `export` holds for this command only, so the command says nothing about the default.
     if (getGivenVersion(raw) !== undefined) continue;
     if (V2_COMMANDS.test(command)) return 2;
     if (V3_COMMANDS.test(command)) return 3;

@@ -34,13 +34,13 @@ interface ChangedFolder {
  * to be empty.
  */
 function findChangedFolder({
-  current,
+  current: variablesOnHost,
   layout: { dataDir, walDir },
   facts,
   configuredCluster,
   isOurs,
 }: HostView): ChangedFolder | undefined {
-  const { ETCD_DATA_DIR: before, ETCD_WAL_DIR: configuredWalDir } = current ?? {};
+  const { ETCD_DATA_DIR: before, ETCD_WAL_DIR: configuredWalDir } = variablesOnHost ?? {};
   // Only a configuration that etcd-wizard wrote (`configuredCluster`) for this cluster's member is compared.
   if (!isOurs || configuredCluster === undefined || before === undefined) return undefined;
   // With a separate WAL folder, a data directory has no log even if it is in use.

@@ -1,5 +1,8 @@
 /**
  * Cause: the unit is at fault: systemd cannot find, parse or carry it out. More checks are in ./service-environment/.
+ *
+ * A function in `commands` picks a command of the host's service manager (`Service` in fix/service.ts): `settings`
+ * shows how etcd is started, `reload` rereads the unit, and `all` lists etcd's services. `unit` is the unit's name.
  */
 
 import { t } from '../../../base/language.ts';
@@ -36,7 +39,8 @@ const detectOutdatedUnit = forEachMember((member, evidence) => {
 /** systemctl mask links the unit to /dev/null. */
 const detectMaskedUnit = forEachMember(({ name, notRunning, process }) => {
   const unit = /^systemd: (\S+)$/.exec(notRunning?.manager ?? '')?.[1];
-  if (unit === undefined || process !== undefined || notRunning?.said !== 'masked') return undefined;
+  const unitState = notRunning?.said;
+  if (unit === undefined || process !== undefined || unitState !== 'masked') return undefined;
   return t`${unit} on ${name} is masked, so systemd does not start it. To undo this, run: systemctl unmask ${unit}.`;
 });
 
@@ -206,5 +210,6 @@ export const serviceEnvironment: Cause = {
     ({ reload }) => reload,
   ],
   fixedBy: 'replay',
+  // `doctor --fix` moves aside the drop-ins that have one of these directives.
   unitDirectives: /^(?:User|Group|WorkingDirectory|RootDirectory|EnvironmentFile|ExecStartPre)$/,
 };

@@ -18,7 +18,8 @@ export interface Literal extends Field {
 const TOKEN_PARTS = [
   // A comment.
   /(?<!\S)(?:#|\/\/|;|\/?\*\s).*/,
-  // A string that is not a list of flags. Groups: the quotation mark, and the content.
+  // A string without flags: "kv1:2379", but not "etcdctl --cacert ca.pem", which is read word by word.
+  // Groups: the quotation mark, and the content.
   /(["'`])(?!-\w|--\w)((?:(?!\1| --?\w).){0,999})\1/,
   // A brace, or the start of a YAML block.
   /(?<!\$)\{|\}|\|[-+]?$/,
@@ -45,7 +46,10 @@ export const PAIR = /keyManager|KeyPair|load_cert_chain|^cert$/;
 export const WORD_SETTING =
   /\b(?:hosts?|hostname|port|scheme|protocol|server ?name|domain name|authority|sni|user|username|enabled?|ssl|tls|insecure|verify)$/;
 export const SECRET = /pass(?:w|phrase|$)|pwd|token|secret(?:.?(?:access.?)?key)?$|api.?key/i;
-/** Blank lines, comments and log lines. */
+/**
+ * Blank lines, comments and log lines. Those start with a date (`2024-01-31`, klog's `E0131 `, syslog's `Jan 31 12:`),
+ * or with `{"level"`, `time=` or `Error: `.
+ */
 const SKIPPED = /^\s*(?:$|#|\/\/|;|\[?\d{4}[-/]\d\d[-/]\d\d|[IWEF]\d{4} |\w{3} +\d+ \d\d:|\{"level"|time=|Error: )/;
 
 /** Limits for what is remembered of a very long or deeply nested text. */
@@ -196,6 +200,7 @@ class LineScanner {
   }
 
   #addName({ text, start }: Token): void {
+    // A flag alone names its value, so the words before it are forgotten. Otherwise the last six names are kept.
     this.#names = text.startsWith('-') ? [text] : [...this.#names.slice(-5), text];
     this.#name = text;
     this.#nameStart = start;
@@ -215,7 +220,9 @@ export const listLiterals = parseOnce((source): Literal[] => {
   for (const [index, offset] of source.lineStarts.entries()) {
     const row = source.text.slice(offset, source.lineStarts[index + 1]);
     if (SKIPPED.test(row.slice(0, 200))) continue;
+    // `[etcd]` or `[[inputs.etcd]]`, as in INI and TOML. It holds until the next one.
     header = /^\s{0,99}\[{1,2}([\w. "-]{1,99})\]+\s*$/.exec(row)?.[1] ?? header;
+    // The dash of a YAML list item counts as indentation.
     const indent = /^\s*(?:- +)?/.exec(row)?.[0].length ?? 0;
     // In the `env` of a pod, the name is on the line above the value.
     const lineAbove = row.startsWith('value:', indent) ? blocks.at(-1) : undefined;

@@ -47,15 +47,16 @@ export async function listCopies(profile: Profile, state: ClusterState): Promise
   const records = [...savedRecords, ...legacyRecords].filter(({ isGone }) => !isGone);
   const connected = listConnected(profile);
   if (records.length === 0 && connected.length === 0) return [];
-  const clusterRecords = await state.read();
+  const savedState = await state.read();
   const isRevoked = ({ isRevoked: wasRevoked, certificate }: InstalledClient): boolean => {
     if (wasRevoked) return true;
     const issued = log.find(({ fingerprint }) => fingerprint === certificate?.fingerprint);
     if (issued === undefined) return false;
-    const revoked = clusterRecords.resolved?.revoked ?? [];
+    const revoked = savedState.resolved?.revoked ?? [];
     return revoked.some(({ serial, fingerprint }) => serial === issued.serial || fingerprint === issued.fingerprint);
   };
   const copies: Copy[] = connected.flatMap(({ kind, client }) => {
+    // A record with a `user` is from `handoff etcdctl --install --user`, and is handled below.
     const programRecords = records.filter((each) => each.kind === kind && each.user === undefined);
     return listConsumerHosts(profile, kind).map((host) => {
       const record = programRecords.find((each) => each.host === host.name);
@@ -88,7 +89,8 @@ export async function listCopies(profile: Profile, state: ClusterState): Promise
     if (isConnectedSince && isForLoginUser) continue;
     const client = certificate?.client;
     const isListed = profile.certificates.clients.some(({ commonName }) => commonName === client);
-    const hostCertificate = describeCertificate(clusterRecords.issued[`${host.name}/client`]?.certificatePem);
+    // Without --client, etcdctl's user got the member's own client certificate, which is not a client in the profile.
+    const hostCertificate = describeCertificate(savedState.issued[`${host.name}/client`]?.certificatePem);
     const isHostsOwn = user !== undefined && !isListed && hostCertificate?.client === client;
     // A client that has left the profile gets no more updates.
     if (client !== undefined && !isListed && !isHostsOwn) continue;
@@ -162,30 +164,26 @@ export const listClientCas = async ({ cas }: ClusterState): Promise<string[]> =>
 /** The certificate that the copy should have. */
 export function findCurrentCertificate(
   { client, host, isHostsOwn }: Copy,
-  clusterRecords: ControllerState,
+  savedState: ControllerState,
 ): string | undefined {
-  if (isHostsOwn) return clusterRecords.issued[`${host.name}/client`]?.certificatePem;
-  return client === undefined ? undefined : clusterRecords.clients[client];
+  if (isHostsOwn) return savedState.issued[`${host.name}/client`]?.certificatePem;
+  return client === undefined ? undefined : savedState.clients[client];
 }
 
 /**
  * Whether the copy's record differs from the current endpoints, certificate or CAs.
  * @param cas from {@link listClientCas}
  */
-export function isOutdated(
-  copy: Copy,
-  profile: Profile,
-  clusterRecords: ControllerState,
-  cas: readonly string[],
-): boolean {
+export function isOutdated(copy: Copy, profile: Profile, savedState: ControllerState, cas: readonly string[]): boolean {
   const { record, client } = copy;
   if (record === undefined) return true;
+  // The record has no endpoints if no installed file names them.
   if (record.endpoints && !isDeepStrictEqual(record.endpoints, listEndpoints(profile))) return true;
   if (client === undefined) return false;
-  const current = describeCertificate(findCurrentCertificate(copy, clusterRecords));
+  const current = describeCertificate(findCurrentCertificate(copy, savedState));
   if (record.certificate?.fingerprint !== current?.fingerprint) return true;
-  // Older records do not list their CAs.
-  if (record.cas === undefined) return clusterRecords.rotation !== undefined;
+  // Older records do not list their CAs. These are assumed to be current, except during a CA rotation.
+  if (record.cas === undefined) return savedState.rotation !== undefined;
   return !isDeepStrictEqual(record.cas, cas);
 }
 
@@ -194,13 +192,9 @@ export function isOutdated(
  * installed does not count, nor does a revoked one, which is replaced only on request.
  */
 export async function hasOutdatedCopies(profile: Profile, state: ClusterState): Promise<boolean> {
-  const [copies, clusterRecords, cas] = await Promise.all([
-    listCopies(profile, state),
-    state.read(),
-    listClientCas(state),
-  ]);
+  const [copies, savedState, cas] = await Promise.all([listCopies(profile, state), state.read(), listClientCas(state)]);
   return copies.some(
-    (copy) => copy.record !== undefined && !copy.isRevoked && isOutdated(copy, profile, clusterRecords, cas),
+    (copy) => copy.record !== undefined && !copy.isRevoked && isOutdated(copy, profile, savedState, cas),
   );
 }
 

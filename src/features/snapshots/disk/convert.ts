@@ -77,9 +77,10 @@ export async function convertCopiedData(data: CopiedData, conversion: Conversion
 
 /** A snapshot is a database followed by its SHA-256. */
 async function addChecksum(database: string, path: string): Promise<Taken> {
+  const ignoreProgress = () => undefined;
   async function* read() {
     const hash = createHash('sha256');
-    for await (const part of readFileParts(database, () => undefined)) {
+    for await (const part of readFileParts(database, ignoreProgress)) {
       hash.update(part);
       yield part;
     }

@@ -67,6 +67,7 @@ export const REQUEST_PATTERNS = withDefaults({ on: 'text', blames: 'nobody' }, [
       step: t`This client sends a user name and password only over TLS. Enable client TLS in etcd, and configure the client with https:// and the CA. Without TLS, it can call Authenticate itself and send the returned token as "token" metadata with each request.`,
     },
   },
+  // The list has an endpoint without a scheme, in first or a later place: "[kv1:2379]", "[http://kv1:2379, kv2:2379]".
   { match: /Unable to resolve endpoints \[(?:(?!\w+:\/\/)|.{0,400}, (?!\w+:\/\/))/, values: { step: ADD_SCHEME } },
   {
     match: /Failed to resolve name\. status=Status\{code=NOT_FOUND/,
@@ -250,6 +251,7 @@ export const REQUEST_PATTERNS = withDefaults({ on: 'text', blames: 'nobody' }, [
       'expecting ID in Hex',
       /^Error: +(?:key|value|command|member \w+|user \w+|role \w+) required/,
       /(?:command|argument|takes|expects|requires) .{0,60}\barguments?\b/,
+      // The excluded flags exist in only one of etcdctl's API versions, so they point to the wrong version instead.
       /^Error: unknown (?:shorthand )?flag: (?!--(?:ca-file|cert-file|key-file|endpoint|peers|no-sync|username|cacert|cert)\b)/,
       /(?:name|ID|URLs?|urls|version) (?:is )?not provided/,
       'empty string is passed to --',

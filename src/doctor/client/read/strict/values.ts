@@ -3,6 +3,9 @@
  *
  * Each check returns notes. `refused` and `invalid` mean that the program rejects a value, and `lost` that a setting does
  * not reach it. Those are reported as faults. `unseen` means only that the doctor cannot check a value.
+ *
+ * A connection's `section` holds its settings in the file, and its `rules` describe the program. `rules.settings` lists
+ * the program's setting names by role: `urls` take URLs, `hosts` take HOST:PORT.
  */
 import { posix } from 'node:path';
 import { groupBy } from '../../../../base/group.ts';
@@ -40,6 +43,7 @@ function checkAddressList({ source, rules }: ConnectionSettings, field: Field, v
     return [unseen(value.start, t`${field.name} has a value that is only known at run time.`)];
 
   const scheme = /^(\w+):\/\//.exec(text)?.[1] ?? 'http';
+  // Set only if the scheme is a misspelling, such as "htps".
   const meant = findMeant(scheme, ['https', 'http']);
   if (meant !== undefined) return [rename(source, { ...value, name: `${scheme}://` }, `${meant}://`)];
 
