@@ -21,6 +21,9 @@ export const LONGEST_KEY = 32_768;
 /** Limit for a line of a key's body, including a log prefix. */
 const LONGEST_LINE = 2000;
 
+/** How many characters before a marker's tail are searched for its head. */
+const LONGEST_HEAD = 200;
+
 /** The position of a private key's BEGIN or END marker in a text. */
 export interface Mark {
   /** True for BEGIN, false for END. */
@@ -31,7 +34,7 @@ export interface Mark {
 
 export function* findKeyMarks(text: string): Generator<Mark> {
   for (const { index, 0: tail } of text.matchAll(MARKER_TAIL)) {
-    const from = Math.max(0, index - 200);
+    const from = Math.max(0, index - LONGEST_HEAD);
     const head = MARKER_HEAD.exec(text.slice(from, index));
     // An END marker without a BEGIN marker ends a key whose start was truncated. A marker whose head is missing counts
     // as END.
@@ -43,6 +46,10 @@ export function* findKeyMarks(text: string): Generator<Mark> {
   }
 }
 
+/** The values of `findBodyEnd`'s `followsMarker`. */
+const AFTER_MARKER = true;
+const WITHOUT_MARKER = false;
+
 /** Replaces private keys with a placeholder. @param marks the text's markers, if already found */
 export function hideKeys(text: string, marks: readonly Mark[] = [...findKeyMarks(text)]): string {
   let redacted = '';
@@ -53,7 +60,7 @@ export function hideKeys(text: string, marks: readonly Mark[] = [...findKeyMarks
     const hasEndMarker = begins && next?.begins === false && next.start - end < LONGEST_KEY;
     redacted += `${text.slice(copiedUntil, begins ? start : findBodyStart(text, copiedUntil, start))}${HIDDEN_KEY}`;
     if (hasEndMarker) copiedUntil = next.end;
-    else if (begins) copiedUntil = findBodyEnd(text, end, true);
+    else if (begins) copiedUntil = findBodyEnd(text, end, AFTER_MARKER);
     else copiedUntil = end;
   }
   return hideEncodedKeys(redacted + text.slice(copiedUntil));
@@ -83,7 +90,8 @@ function findBodyEnd(text: string, from: number, followsMarker: boolean): number
     /^(?:[A-Za-z0-9+/=]|\\[nrt]|[ \t\r])*/.exec(text.slice(from, Math.min(end, from + LONGEST_KEY)))?.[0] ?? '';
   // Other text follows on the same line, so the key ends there.
   if (from + sameLine.length < end) return from + sameLine.length;
-  // Blank lines belong to the key only if more of it follows.
+  // `at` is the end of the last line read, and `end` that of the key's last line. They differ after blank lines,
+  // which belong to the key only if more of it follows.
   for (
     let [isLineAfterMarker, at] = [followsMarker, end];
     at < text.length && at - from < LONGEST_KEY;
@@ -144,7 +152,7 @@ function hideEncodedKeys(text: string): string {
   let checkedUntil = 0;
   for (const { start, end } of findBase64Runs(text)) {
     if (start < checkedUntil) continue;
-    checkedUntil = Math.max(end, findBodyEnd(text, start, false));
+    checkedUntil = Math.max(end, findBodyEnd(text, start, WITHOUT_MARKER));
     if (!holdsKey(text.slice(start, checkedUntil))) continue;
     redacted += `${text.slice(at, start)}${HIDDEN_KEY}`;
     at = checkedUntil;

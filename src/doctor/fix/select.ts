@@ -39,7 +39,10 @@ const PAGES = [
   ['rescue', 'restore'],
 ] as const;
 
-/** @param ruleRemedy the remedy of the rule that matched, which outranks all others */
+/**
+ * @param ruleRemedy the remedy of the rule that matched, which outranks all others
+ * @returns `fix`, the manual steps; `withProfile`, the steps that replace them if the cluster has a profile
+ */
 export function selectFix(
   cause: Cause,
   member: Pick<MemberEvidence, 'manager' | 'container' | 'notRunning'> & Partial<Pick<MemberEvidence, 'files'>>,
@@ -67,8 +70,8 @@ export function selectFix(
   const instructions = listInstructions(remedy).flatMap((step) => nameRemotes(step, situation));
   const commands = resolveCommands(remedy, service);
   if (member.notRunning !== undefined && lacksRestart(commands, service)) commands.push(service.restart);
-  // The last argument of `selectSteps` chooses the form of the check that replaces a step with an unknown
-  // precondition: prose, a manual command, or a command for a cluster with a profile.
+  // `selectSteps` replaces a step whose precondition is unknown by a check for it. Its last argument is that check's
+  // form: prose ('words'), a manual command ('command'), or a command for a cluster with a profile ('withProfile').
   const words = selectSteps(instructions, situation, 'words');
   const procedure = findProcedure([...instructions, ...commands], situation);
   const fix: SelectedFix = {

@@ -126,8 +126,8 @@ function withConfirmedValues(cluster: ClusterView, { effectiveSettings, keptSett
 function selectJobs(input: PlanInput, isKept: IsKept): JobPlan[] | undefined {
   const { joining } = input.allowed;
   return input.jobs?.flatMap((job) => {
-    // A repair leaves backups and alerts alone, unless it continues the first setup. They are the jobs that do not
-    // change the member's files.
+    // A repair leaves alone the jobs that do not change the member's files (backups and alerts), unless it continues
+    // the first setup.
     if (isRepair(input) && !job.changesMember && !isFirstSetup(input)) return [];
     if (!job.fields.some(isKept)) return job;
     const canHaveNewHosts = joining !== undefined || isRestore(input);

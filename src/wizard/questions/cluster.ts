@@ -159,6 +159,7 @@ export const CLUSTER: readonly QuestionEntry[] = [
     format: (answers) => (answers.consumers === undefined ? '' : listConsumers(answers).join(' ')),
     toProfile: (answers) => {
       const consumers = listConsumers(answers);
+      // etcdctl is always listed, and alone it is the profile's default.
       const isDefault = answers.consumers === undefined && consumers.length === 1;
       if (isDefault) return {};
       // With an open metrics URL, Prometheus needs no client certificate, which would also give it access to the data.

@@ -90,6 +90,7 @@ function findDefaultClusters(evidence: Evidence): Observation | [] {
 }
 
 const MACHINE = '(?:vms?|machines?|hosts?|servers?|nodes?|images?|templates?|disks?|instances?)';
+/** Such as "I cloned the VM", "the hosts were copied" or "from the same template". */
 const CLONED = new RegExp(
   String.raw`\bclon(?:e|ed|es|ing)\b[^.;]{0,40}\b${MACHINE}\b|\b${MACHINE}\b[^.;]{0,40}\b(?:cloned|clones|copied)\b|\bfrom (?:the same|an?|one) (?:vm )?(?:image|template|snapshot)\b`,
   'i',

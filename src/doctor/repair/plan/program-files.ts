@@ -133,8 +133,10 @@ function isWritable(test: ClientTest, file: FileEvidence, { evidence }: Context)
   // `place` says where the client's files go and who owns them. It has a `home` only if the repair runs as the user, without root.
   const { place } = test;
   const { path, owner = '', certificates, key } = file;
+  // `getWriter` gives undefined if no account can safely write into the file.
   if (file.unreadable !== undefined || getWriter(evidence.failing, path) === undefined) return false;
   const onHost = evidence.members.filter(({ name }) => name === evidence.failing?.host.name);
+  // A "bystander" is another etcd cluster on that host that uses the file.
   if (onHost.some((member) => findBystander(member, file) !== undefined)) return false;
   const isAtHome = place.home !== undefined && isInside(place.home, file.target ?? path);
   if (isAtHome && !file.exists) return true;
@@ -202,6 +204,7 @@ function checkIdentity(
   const isOfCluster = completeChain(leaf, requirements, [...rest, ...listCas(evidence)]) !== undefined;
   // The revocation list can be read only on a member's host, so a member has to be inspected.
   const isCrlKnown = changes.length > 0 && !hasUnknownRevocations(evidence);
+  // A known revocation has returned above. An undefined `isRevoked` means that it could not be checked.
   return findDoubt(test, { isOfCluster, isRevoked: isCrlKnown ? false : undefined });
 }
 
@@ -222,6 +225,8 @@ function examinePredecessor(
   now: number,
 ): Predecessor {
   const { key } = test.files;
+  // No subject is taken over from a CA, or with the key of a CA or a member (`hasReservedKey`). Nor is it for an
+  // anonymous certificate, which must have no Common Name.
   const isUsable = leaf && !leaf.info.isCa && !needs.isAnonymous && !(key && hasReservedKey(test, key));
   const previous = isUsable ? leaf : undefined;
   const isProved = previous !== undefined && doubt === undefined;
@@ -245,7 +250,7 @@ function placePair(change: Change, fix: ClientFix, isRenewal: boolean, context: 
   const { certificate: file, key } = test.files;
   // If the CA or the scheme changes too, the settings are edited anyway, so new files are used.
   const isOnlyFix = fix.change.ca === undefined && fix.change.scheme === undefined;
-  // A renewal with the same key admits every account that can read that key.
+  // A world-readable ("exposed") key is not kept, because the renewed certificate would admit every account.
   const canKeepKey = isOnlyFix && isRenewal && !isExposed(key);
   const keepsKey = canKeepKey && file !== undefined && isReplaceable(change, test, file, context);
   const isInPlace = keepsKey || (isOnlyFix && mayReplacePair(change, test, context));
@@ -318,6 +323,7 @@ function placeKey(
   { change, test }: ClientFix,
   { stamp }: Context,
 ): NewKey {
+  // The key waits at a path of its own until it is written `into` the existing file.
   if (present !== undefined) return { name, path: `${test.place.folder}/key.${stamp}`, into: present };
   const { limits } = test.config.program;
   if (limits.readsKeyBesideCertificate) return { name, path: `${certificate.path}.key` };

@@ -62,11 +62,12 @@ function findOpenString(source: Source, all: ConfigDirective[], quotes: string):
  */
 function checkStructure(source: Source, quotes: string): Note[] | undefined {
   const { all, unmatchedAt } = parseDirectives(source);
-  const open = findOpenString(source, all, quotes);
-  if (open !== undefined) {
-    const close = source.text.indexOf(source.text.charAt(open.start), open.end);
+  const openString = findOpenString(source, all, quotes);
+  if (openString !== undefined) {
+    const { start, end } = openString;
+    const nextQuote = source.text.indexOf(source.text.charAt(start), end);
     // The string spans lines if the next quote ends a word. Otherwise it is never closed.
-    return close >= 0 && /[\s;]/.test(source.text.charAt(close + 1)) ? [] : [unmatchedQuote(source, open.start)];
+    return nextQuote >= 0 && /[\s;]/.test(source.text.charAt(nextQuote + 1)) ? [] : [unmatchedQuote(source, start)];
   }
   return unmatchedAt === undefined ? undefined : [refused(unmatchedAt, t`A bracket is unmatched.`)];
 }
@@ -101,6 +102,7 @@ function checkNginxValue(source: Source, directive: ConfigDirective): Note[] {
   if (/^(?:proxy|grpc)_ssl(?:_verify|_server_name)?$/.test(key)) return checkChoice(source, value, 'on off');
   if (/^(?:proxy|grpc)_\w+_timeout$/.test(key) && !/^\d[\w ]*$/.test(value.text)) return [invalid(directive)];
   if (key !== 'proxy_pass' || parent?.key !== 'location' || /^https?:\/\//i.test(value.text)) return [];
+  // The correction chooses https if the text has any TLS setting for a proxied connection.
   const url = `${source.text.includes('proxy_ssl_') ? 'https' : 'http'}://${value.text.replace(/^\w+:\/\//, '')}`;
   return [refused(value.start, t`The address needs http:// or https://.`, replace(value, url))];
 }
@@ -123,7 +125,8 @@ export const checkNginx = parseOnce((source): Note[] => {
     if (typo) notes.push(typo);
     else if (!isContinued && isMisplacedInNginx(each, isMainFile)) notes.push(notAllowed(each));
     notes.push(...checkNginxValue(source, each));
-    isContinued = each.open === undefined && !each.hasSemicolon;
+    const opensBlock = each.open !== undefined;
+    isContinued = !opensBlock && !each.hasSemicolon;
     const next = all[index + 1];
     // The semicolon is certainly missing if the block changes or a known directive follows.
     const isEnded = next?.parent !== each.parent || NGINX_DIRECTIVES.includes(next?.key ?? '');
