@@ -81,6 +81,7 @@ export async function inspectHost(
   prepareTls();
   const firstResult = await transport.exec(FACTS_AS_ROOT_SCRIPT, {
     ...options,
+    // BOOT is the short loader that reads the facts script from standard input. The second form is for sudo and doas.
     args: [mode, BOOT, withFixedPath(BOOT)],
     onLine,
   });
@@ -108,11 +109,11 @@ export async function inspectHost(
     clock: measuredClock,
     isThisComputer: transport.isThisComputer,
   };
-  const toHostReport = async (rawRecords: readonly FactRecord[], at: number): Promise<HostReport> => {
+  const toHostReport = async (rawRecords: readonly FactRecord[], hostNow: number): Promise<HostReport> => {
     const records = asked.separately ? [...rawRecords] : splitContents(rawRecords);
     // A file changed while the host read all files in one piece. The second attempt reads them one by one.
     if (records === undefined) return inspectHost(transport, { ...asked, separately: true }, { signal });
-    const facts = parseFacts(records, { ...context, hostNow: at });
+    const facts = parseFacts(records, { ...context, hostNow });
     // The address from which this computer connects is needed only for advice on firewall rules.
     if (facts.firewall) facts.sshClient = /^@etcd-wizard-client ([\da-f.:]+)$/m.exec(text)?.[1];
     transport.init = facts.init;
@@ -135,7 +136,10 @@ export async function inspectHost(
 
 const PATH_QUESTIONS = ['files', 'secrets', 'paths', 'programs', 'replaced', 'dataDirs', 'mounts', 'manifests'];
 
-/** One question a line. @throws WizardError `bad-input` for values that do not fit into a line */
+/**
+ * Writes one line `KIND<tab>VALUE` for each value, such as "files<tab>/etc/hosts". A true switch has the value "yes".
+ * @throws WizardError `bad-input` for values that do not fit into a line
+ */
 function encodeQuestions(questions: FactQuestions): Buffer {
   const { files, secrets } = questions;
   const all = { ...questions, files: files.filter((path) => !secrets.includes(path)) };

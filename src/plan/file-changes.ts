@@ -71,6 +71,8 @@ export function planHostFiles(cluster: ClusterView, view: HostView): HostFiles {
     ...(enable ? [t`etcd is not enabled at boot`] : []),
   ];
   const restart: string[] = [];
+  // A run that changes only certificates restarts for the trusted CAs only if the host has `missedNewCa`: it still has
+  // the former CAs of a finished rotation, so the other members reject it.
   if (!isCertificatesOnly) {
     restart.push(
       ...listProgramChanges(view),
@@ -201,6 +203,7 @@ function planCertificates(cluster: ClusterView, view: HostView) {
       const { cert, key } = getPairPaths(layout, leaf);
       const stale = isStale(isDue(each));
       const reason = reasons.join(', ') || t`renewed along with the other certificates`;
+      // The contents: what an external CA has returned, with the key that waits on the host, or else a pair to issue.
       const pair = getPair(leaf, request, facts.files[getPendingKeyPath(layout, leaf)]);
       const certificate = planFile(cert, pair.certificate, layout.certificateFile, stale, reason);
       const privateKey = planFile(key, pair.key, layout.keyFile, stale, reason);

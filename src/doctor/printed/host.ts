@@ -16,10 +16,14 @@ const NAMEI_ROW =
   /^(?<before>(?<kind>[-dl])(?<mode>[rwxsStT-]{9}) +(?<owner>[\w-]+) +[\w-]+ +)(?<name>\S+)(?: -> \S+)?$/;
 /** How many columns namei indents the path that a link points to. */
 const INDENT = 2;
+/** "/etc/etcd:", which ls prints above the entries of each of several folders. */
 const LS_HEADING = /^(?<folder>\/\S*):$/;
+/** "ls: cannot access '/etc/etcd/ca.pem': No such file or directory" */
 const MISSING =
   /(?:cannot (?:access|open|stat|statx)|^(?:cat|ls|head|tail|stat|file):) ['"‘]?(?<path>\/[^'"’:]+)['"’]?: No such file/;
+/** "/dev/sda1  30G  29G  1.0G  97% /var" */
 const DF_ROW = /^\S+ +(?:\S+ +){2,4}(?<used>\d{1,3})% +(?<path>\/\S*)$/;
+/** "  File: /etc/etcd/key.pem", the first row of stat. */
 const STAT_FILE = /^\s*File: ['"‘]?(?<path>\/[^'"’]+?)['"’]?(?: -> .*)?$/;
 /** "Access: (0600/-rw-------)  Uid: (    0/    root)" */
 const STAT = /^Access: \((?<mode>\d{4})\/(?<kind>.).{9}\) +Uid: \( *\d+\/ *(?<owner>\S+)\)/;
@@ -133,6 +137,7 @@ const LISTENERS: readonly RegExp[] = [
   /^tcp6? +\d+ +\d+ +(?<address>\S+):(?<port>\d+) +\S+ +LISTEN(?: +(?:\d+ +\d+ +)?(?<pid>\d+)\/(?<process>[\w.-]+))?/,
   /^(?<process>\S+) +(?<pid>\d+) .* TCP (?<address>\S+):(?<port>\d+) \(LISTEN\)/,
 ];
+/** "inet 10.0.11.1/24" from ip address, or "inet addr:10.0.11.1" from an old ifconfig. */
 const OWN_ADDRESS = /^inet6? (?:addr: ?)?(?<address>[\d.a-f:]+)/;
 /** ip -brief address */
 const IP_BRIEF_ROW = /^\S+ +(?:UP|UNKNOWN|DOWN) +(?<all>[\d.a-f:]+\/\d+.*)$/;
@@ -185,8 +190,9 @@ export function readNetwork({ command, rows: untrimmedRows }: PrintedOutput): Pr
   };
 }
 
-const COMMAND = /^\s*ExecStart=.*\betcd\b/;
+const ETCD_EXEC_START = /^\s*ExecStart=.*\betcd\b/;
 const VARIABLE = /^\s*Environment=["']?ETCD_/;
+/** An indented row that starts with a flag, and so continues a command. */
 const FLAG = /^\s+["']?--?[a-z]/;
 /** The next line of the unit. */
 const DIRECTIVE = /^\s*(?:[A-Z][A-Za-z]+=|\[[A-Z])/;
@@ -231,10 +237,11 @@ const isUnclosedVariable = (row: string): boolean =>
  * line, and a quotation has to be closed.
  */
 export function readUnits({ command, rows: quotedRows }: PrintedOutput): PrintedFacts {
+  // Removes the "> " in front of the rows of a quotation or a typed here-document.
   const rows = quotedRows.map((row) => row.replace(/^(?:> ?)+/, ''));
   const variable = rows.find(isUnclosedVariable);
   if (variable !== undefined) return { brokenCommand: { fault: 'open quotation', rows: [variable] } };
-  const at = rows.findIndex((row) => COMMAND.test(row));
+  const at = rows.findIndex((row) => ETCD_EXEC_START.test(row));
   if (at < 0 || [command, ...rows.slice(0, at)].some((row) => WRITTEN_BY_SHELL.test(row))) return {};
   const brokenCommand = findFault(rows.slice(at));
   return brokenCommand === undefined ? {} : { brokenCommand };

@@ -136,13 +136,16 @@ function checkRefusals({ refusals, program }: NextStart, running: ExpectedStart 
     }));
 }
 
-/** Lists the guarded settings whose next value matches none of the expected states. */
+/**
+ * Lists the guarded settings whose next value matches none of the expected states. A setting is guarded if it has a
+ * change kind: it decides the member's membership, data, identity or TLS.
+ */
 function listChanges(next: NextStart, expected: readonly ExpectedStart[], isFirstStart: boolean): StartProblem[] {
   const flags = [
     ...next.settings.map(({ flag }) => flag),
     ...expected.flatMap(({ settings = {} }) => Object.keys(settings)),
   ];
-  const after = listValues(next);
+  const nextValues = listValues(next);
   return unique(flags).flatMap((flag): StartProblem | [] => {
     const kind = getChangeKind(flag);
     if (kind === undefined || flag === FORCE_NEW_CLUSTER || (flag.startsWith('initial-') && !isFirstStart)) return [];
@@ -158,10 +161,12 @@ function listChanges(next: NextStart, expected: readonly ExpectedStart[], isFirs
     const expectedValues = states.map((settings) => normalizeValue(flag, settings[flag]));
     const [before] = expectedValues;
     if (before === undefined || expectedValues.includes(value)) return [];
+    // A setting that is gone has no place, so the file that was modified last is blamed.
     const from = isSet ? setting.from : next.latestFile;
     const text = describeChange(flag, before, value, from);
     const problem = { kind, from, text, variable: findManagerVariable(flag, from) };
-    if (states.every((settings) => admitsMore(flag, settings, after))) return { ...problem, kind: 'access' };
+    // The change would let in clients or peers that every expected state refuses.
+    if (states.every((settings) => admitsMore(flag, settings, nextValues))) return { ...problem, kind: 'access' };
     if (expectedValues.every((previous) => abandonsPorts(flag, previous, value)))
       return { ...problem, kind: 'refused' };
     // At the first start, the name selects the member's entry in initial-cluster.

@@ -1,4 +1,7 @@
-/** Cause: a member has lost its data, while the cluster still lists it as started. */
+/**
+ * Cause: a member has lost its data, while the cluster still lists it as started.
+ * `ifOthersHealthy` and `ifQuorumLost` give a risky step its precondition, which ../../fix/needs.ts evaluates.
+ */
 
 import { t } from '../../../base/language.ts';
 import { unique } from '../../../base/unique.ts';
@@ -39,6 +42,7 @@ const LOST_WITH_POD: Omit<Pattern, 'match'> = {
   ],
 };
 
+/** The same message three times: with the remedy for a pod, with that for TiDB's Placement Driver (PD), and alone. */
 const ALREADY_BOOTSTRAPPED: readonly Pattern[] = [
   {
     match: /member \S{1,40} has already been bootstrapped/,
@@ -161,6 +165,7 @@ export const alreadyBootstrapped: Cause = {
   patterns: ALREADY_BOOTSTRAPPED,
   checks: [checkMembers, detectLostMember, detectEmptyReturn, detectEmptyFollower],
   ruledOutBy: [etcdIsRunning],
+  // If the user mentions one of these events, this is its likeliest consequence (rank 1).
   suggestedBy: { 'host-remade': 1, 'disk-lost': 1 },
   leadsTo: DOWN,
   instructions: [

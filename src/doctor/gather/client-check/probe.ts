@@ -46,6 +46,7 @@ export async function probeEndpoint(
   endpoint: ClientEndpoint,
   signal: AbortSignal,
 ): Promise<Probe> {
+  // For a client in a container, the names of the containers beside it are dialed at their addresses.
   const host = enterNetwork(clientHost, client.config);
   return sendRequests(host, client, { endpoint, port: await inspectEndpoint(host, endpoint, signal) });
 }
@@ -84,10 +85,11 @@ export async function reprobeEndpoint(
   // An earlier probe has shown that no member listens at this endpoint, which no fix of the files can change.
   if (known?.localMember !== undefined || known?.otherServer) return { ...known, endpoint };
   const probe = { endpoint, port: known?.port ?? (await inspectEndpoint(host, endpoint, signal)) };
-  // The program would not present a certificate to a server that it cannot verify. A check that passes returns
-  // undefined.
+  // The program would not present a certificate to a server that it cannot verify. A check returns undefined if it
+  // passes, and 'irrelevant' if the client does not make it, as without TLS.
   const isVerified = [checkChain, checkName].every((check) => (check(test, probe) ?? 'irrelevant') === 'irrelevant');
   if (!isVerified) return probe;
+  // A request that has timed out is not repeated either.
   return known?.answer?.kind === 'timeout' ? { ...probe, answer: known.answer } : sendRequests(host, test, probe);
 }
 
@@ -101,7 +103,8 @@ export async function sendRequests(host: ClientHost, client: Client, { endpoint,
   // `plain` is the protocol that the port turned out to speak.
   if (port.plain !== (address.secure ? 'tls' : 'http')) return { endpoint, port };
   if (address.secure && !canUseKeyPair(client)) return { endpoint, port };
-  // A program that `completesChain` takes the intermediates of its own certificate from its CA file.
+  // A program that `completesChain` takes the intermediates of its own certificate from its CA file. `isPermitted`: the
+  // client's account may read the file.
   const files = {
     certificate,
     key,
@@ -175,9 +178,9 @@ export async function inspectEndpoint(host: ClientHost, { url, name }: ClientEnd
       throw thrown;
     });
   // A proxy may choose the server by SNI.
-  const named = new URL(url);
-  if (name !== undefined && isIP(name) === 0) named.hostname = name;
-  const target = { from: host.name ?? 'controller', to: url, port: 'client', url: named.href } as const;
+  const urlWithServerName = new URL(url);
+  if (name !== undefined && isIP(name) === 0) urlWithServerName.hostname = name;
+  const target = { from: host.name ?? 'controller', to: url, port: 'client', url: urlWithServerName.href } as const;
   const [port] = await inspectPort(target, { credentials: {}, certificates: [], dial, signal });
   if (port === undefined || failure?.kind === 'prohibited')
     throw new WizardError('remote', t`Cannot test connections from ${host.name}.`, {
@@ -232,6 +235,7 @@ async function callRange({ socket }: Channel, url: string, timeoutMs: number): P
   const session = startSession(socket);
   try {
     const range = new URL('/etcdserverpb.KV/Range', url);
+    // Field 1 of a RangeRequest is the key. A gRPC status other than 0 (OK) is thrown.
     await exchange({ session, hasAnswered: false }, range, encodeMessage({ 1: PROBE_KEY }), { timeoutMs });
     return { kind: 'ok', status: 0, text: '' };
   } finally {

@@ -80,6 +80,7 @@ export function assemble(
   files: readonly Prepared[],
   cluster: Cluster,
 ): { task: Task; results: string[] } {
+  // The work is described twice: as shell `commands`, and as the `operations` that replace them on this computer.
   const task: Required<Pick<Task, 'operations' | 'reads' | 'writes'>> & Task = {
     host,
     commands: [],
@@ -111,6 +112,7 @@ function installOnHost(change: MemberChange, files: readonly Prepared[], record:
   const { member, commands, created, opened, renewed, summary } = change;
   const host = member.name;
   const listPaths = (exists: boolean) => files.flatMap(({ target }) => (target.exists === exists ? target.path : []));
+  // `before` checks the host's state and saves the files, `after` records the result, and `putBack` runs on a failure.
   const { before, after, putBack, undo } = record.guard({
     replaced: [...listPaths(true), ...files.flatMap(({ issuance }) => issuance?.replacedKey ?? [])],
     created: [...listPaths(false), ...created],
@@ -141,7 +143,8 @@ function installOnHost(change: MemberChange, files: readonly Prepared[], record:
 }
 
 /**
- * Root's commands that move a new key into place. It is written into the existing file, which keeps its owner and mode.
+ * Root's commands that move a new key from `keyPath` into place. It is written into the existing file, `replacedKey`,
+ * which keeps its owner and mode.
  */
 function replaceKey(issuance: Issuance | undefined): string[] {
   if (issuance?.replacedKey === undefined) return [];

@@ -53,6 +53,7 @@ export const buildRequest = async (
 ): Promise<OperationRequest> => ({
   profile,
   profileName: reference,
+  // `around` takes the place of the single run, so that `rotate` can call `converge` once for each phase.
   around: (converge, run) => rotate(io, reference, options, converge, run),
 });
 
@@ -99,9 +100,10 @@ export async function rotate(
         t`The new intermediate CA’s key gets the passphrase that you passed. Use that one for renewals from now on.`,
       );
     lastResult = { outcome, skipped, summary: [...summary, ...steps, ...remainingAccess, ...advice] };
-    // The next phase would lock these clients out, so the user deals with them first.
-    const waitsForClients = plan.findings.some(({ id }) => id === 'client-restart' || id === 'client-outdated');
-    if (!goesOn || (waitsForClients && !allPhases) || rotation.phase === 'removal') return lastResult;
+    // The next phase would lock these clients out, so the user deals with them first, unless --all-phases is given.
+    const hasUnreadyClients = plan.findings.some(({ id }) => id === 'client-restart' || id === 'client-outdated');
+    const isLastPhase = rotation.phase === 'removal';
+    if (!goesOn || (hasUnreadyClients && !allPhases) || isLastPhase) return lastResult;
     run.emit({ type: 'note', text: lastResult.summary.join('\n') });
   }
 }
@@ -166,7 +168,7 @@ export async function preparePhase(
   const firstStep = await withCaSource(io, { profile, state: hideOldCa(state), reference: name }, caAccess, (source) =>
     createFirstStep({
       profile,
-      // If an interrupted run has already saved the new `ca` section, the old CA's source is unknown.
+      // The old CA's `ca` section. It is unknown if an interrupted run has already saved the new one.
       former: ca && !isDeepStrictEqual(ca, loaded.file.ca) ? loaded.profile.ca : undefined,
       state: records,
       stolen: stolenCas,
