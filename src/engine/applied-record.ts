@@ -66,6 +66,7 @@ async function putRecord(
     label: t`record the settings`,
   };
   const writes = [...members].map(async ([name, transport]) => {
+    // Announcing a privileged script runs nothing. It lets scripts share one check of the sudo password.
     transport.announce?.([{ script: WRITE_RECORD }]);
     const result = await transport.exec(WRITE_RECORD, options).catch(() => undefined);
     return result?.code === 0 ? [] : [name];

@@ -66,7 +66,8 @@ export function parseFacts(records: readonly FactRecord[], context: ParseContext
     kernel: field('kernel'),
     bootedAt: uptime ? Math.round(context.hostNow - Number(uptime) * 1000) : undefined,
     userlandBits: field('bits') === '32' ? 32 : 64,
-    // The records are `package MANAGER ARCHITECTURE` and `installed NAME STATE VERSION ARCHITECTURE`.
+    // The records are `package MANAGER ARCHITECTURE` and `installed NAME STATE VERSION ARCHITECTURE`. The package of
+    // dpkg itself has the system's architecture.
     packageArch: field('package', 1) ?? findRecord(records, 'installed', 'dpkg')?.fields[3],
     init: isInitName(init) ? init : 'other',
     clock: { ...context.clock, ...parseTimeService(records) },
@@ -100,6 +101,7 @@ export function parseFacts(records: readonly FactRecord[], context: ParseContext
     memoryCgroup: field('memorycgroup') === 'off' ? false : undefined,
     ...parseFirewall(records),
     selinux: selinux ? SELINUX_MODES[selinux] : undefined,
+    // When a run last released the host's lock.
     lastRelease: field('released'),
     replacedKeys: context.questions.replaced && listLines(records, 'replaced'),
   };
@@ -193,6 +195,7 @@ const FILE_KINDS: Record<string, FileFact['kind']> = {
 const findRecord = (records: readonly FactRecord[], key: string, path: string): FactRecord | undefined =>
   records.find((record) => record.key === key && record.fields[0] === path);
 
+/** Reads `stat PATH MODE OWNER GROUP SIZE KIND CTIME`, with an octal mode and a time in epoch seconds. */
 export function readStat(records: readonly FactRecord[], path: string) {
   const [, mode, owner = '', group = '', size, kind = '', changed] = findRecord(records, 'stat', path)?.fields ?? [];
   return mode === undefined
@@ -215,6 +218,7 @@ export const parseChecksums = (records: readonly FactRecord[]): Map<string, stri
     }),
   );
 
+/** `files` are reported with content and checksum, `secrets` without content, and `paths` with neither. */
 function parseFiles(records: readonly FactRecord[], { files, secrets, paths = [] }: FactQuestions): HostFacts['files'] {
   const sums = parseChecksums(records);
   const facts: HostFacts['files'] = {};
@@ -247,6 +251,7 @@ const parseDataDirs = (records: readonly FactRecord[], { dataDirs }: FactQuestio
   Object.fromEntries(
     dataDirs.map((path): [string, DataDirFact] => {
       const { mode, owner, group } = readStat(records, path) ?? {};
+      // `datadir PATH IS_EMPTY HAS_WAL`
       const [, empty, wal] = findRecord(records, 'datadir', path)?.fields ?? [];
       const unreadable = findRecord(records, 'denied', path) ? true : undefined;
       const state = { exists: mode !== undefined, hasWal: wal === 'yes', empty: empty === 'yes', unreadable };
@@ -299,7 +304,7 @@ function parseServices(records: readonly FactRecord[], { services }: FactQuestio
             needsReload: NeedDaemonReload === 'yes',
           },
         ];
-      // systemd does not know the service, so OpenRC's record is used.
+      // systemd does not know the service, so OpenRC's record is used: `rc NAME STATE IS_ENABLED PID`.
       const [, state, enabled] = findRecord(records, 'rc', name)?.fields ?? [];
       return [
         name,

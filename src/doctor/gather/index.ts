@@ -101,6 +101,7 @@ export async function gatherEvidence(request: GatherRequest): Promise<Evidence> 
   const clusterModule = members.some(({ resources }) => resources) ? await import('./cluster.ts') : undefined;
   const askedMembers =
     (await clusterModule?.askOnHosts(baseEvidence, { transports, credentials, runCheck })) ?? baseEvidence.members;
+  // Client files are not missed for a member that has answered a client on its own host, or that does not run.
   const isAccountedFor = (each: MemberEvidence) => each.hostAnswers ?? each.notRunning ?? hasNoEtcd(each);
   if (isLockedOut && !askedMembers.every(isAccountedFor)) gaps.push({ what: withoutClient, isOfClientAccess: true });
   // Without a profile the peer URLs come from settings, which etcd ignores after its first start.
@@ -113,9 +114,12 @@ export async function gatherEvidence(request: GatherRequest): Promise<Evidence> 
   const dials = markFailedNames(dropContainerNoise(currentDials, askedMembers), members);
   const detouredNames = listReachedOnlyViaSsh(dials, transports);
   if (detouredNames.length > 0) gaps.push({ what: formatDetour(detouredNames) });
+  // Only a repair without a profile needs the CA's key. As above, `resources` stands for that case.
   if (localClient?.evidence.ca && members.some(({ resources }) => resources))
     localClient.evidence.caKey = await findCaKey(localClient.evidence.ca);
+  // The names of the clusters on the first host that runs more than one.
   const clusters = inspections.find((each) => (each.clusters?.length ?? 0) > 1)?.clusters ?? [];
+  // A member's failed login is in its `sshError`, so only other hosts are listed here.
   const failedLogins = [...request.hosts.keys()].filter(
     (host) => request.hosts.get(host) instanceof WizardError && members.every(({ name }) => name !== host),
   );

@@ -75,6 +75,7 @@ const listLinks = (evidence: Evidence, port: Matrix['port']): Link[] => [
     .map((dial) => ({ from: toDisplayName(dial.from), to: dial.to, dial })),
   ...simulateHandshakes(evidence)
     .filter((each) => each.port === port)
+    // A link runs from the side that dials. That side verifies a server certificate, and presents a client certificate.
     .map(({ purpose, presenter, verifier, problems }) =>
       purpose === 'server'
         ? { from: toDisplayName(verifier), to: presenter, problems }

@@ -214,7 +214,7 @@ function parseLine(line: string): Parsed {
 
 type Label = 'zone' | 'user' | 'port';
 
-/** `zone=az1`, `user=pi`. The first word is a host, whatever its name. */
+/** `zone=az1`, `user=pi`. As the first word, `user=…` or `port=…` is a host of that name. */
 function findLabel(word: string, index: number): [Label, string] | undefined {
   const [, title = '', value = ''] = /^([^=]+)=(.*)$/.exec(word) ?? [];
   const field = findField(title);

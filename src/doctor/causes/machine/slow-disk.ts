@@ -78,7 +78,8 @@ const detectNamedJob: Check = ({ source, lines }) => {
 /** Prometheus and dashboards: "etcd_disk_wal_fsync_duration_seconds p99 is 480ms" */
 const METRIC =
   /(?:fsync|backend_commit|disk sync)\w*[^.;]{0,40}?(?:p99|99th|0\.99)\D{0,20}?(?<value>\d+(?:\.\d+)?) ?(?<unit>ms|s)\b/i;
-const FSYNC_LIMIT_MS = 25;
+/** etcd's limit for commits. It is applied to fsync metrics too, although their own limit is lower. */
+const METRIC_LIMIT_MS = 25;
 /** top and vmstat: share of the time in which processors wait for disks. */
 const IO_WAIT = /%Cpu.*?(?<wait>\d+\.\d+) wa\b|%iowait/;
 const HIGH_IO_WAIT_PERCENT = 20;
@@ -91,7 +92,7 @@ const REDUCE_DISK_LOAD: Remedy = {
 function readLoadMetrics({ lines }: Evidence): Observation | [] {
   const metric = lines.find(({ raw }) => {
     const { value, unit } = METRIC.exec(raw)?.groups ?? {};
-    return Number(value) * (unit === 's' ? 1000 : 1) > FSYNC_LIMIT_MS;
+    return Number(value) * (unit === 's' ? 1000 : 1) > METRIC_LIMIT_MS;
   });
   const ioWaitLine = lines.find(({ raw }) => Number(IO_WAIT.exec(raw)?.groups?.wait) >= HIGH_IO_WAIT_PERCENT);
   if (metric !== undefined)
@@ -220,6 +221,7 @@ export const slowDisk: Cause = {
         'etcdctl --command-timeout=10m --endpoints=https://ADDRESS:2379 defrag',
       ],
     },
+    // Only durations in seconds match, as in "took too long (1.2s)". Those in milliseconds do not.
     { match: /took too long (?:to \w+ )?[([]\d[\d.]*s|took too long","took":"\d[\d.]*s/ },
     {
       match: /publish error: |failed to publish local member/,

@@ -150,6 +150,7 @@ export const guessed =
     if (library !== undefined) {
       const use = library.marker.exec(source.text);
       if (use === null) return [];
+      // In a template, the marker matches the whole call, and the rest of the file (`part`) is about other things.
       const range = library.isInTemplate ? { start: use.index, end: use.index + use[0].length } : source.part;
       const literals = listLiterals(source).filter(
         ({ start }) => contains(source.part, start) && contains(range, start),
@@ -192,6 +193,7 @@ function findTlsSwitch(source: Source, related: Literal[], endpoint: Literal): T
 
 function warnOfUnusedFiles({ name, values }: Literal): Section['notes'] {
   const text = t`${name} is false, so the TLS files are not used.`;
+  // A `lost` note reports a setting that does not reach the program, here with the correction to `true`.
   return values.map((value) => lost(value.start, text, replace(value, value.write('true'))));
 }
 
@@ -253,6 +255,7 @@ function guessSection(source: Source, all: Literal[], library?: Library): Sectio
     settings: Object.fromEntries(keys.map((key) => [key, [key]])),
     ...guessApi(first),
   };
+  // With the switch on, an address without a scheme uses TLS too. By default, only https does.
   if (tls.state === 'on' && !isCode) rules.usesTls = ({ scheme }) => scheme !== 'http';
 
   const section: Section = {
@@ -261,6 +264,7 @@ function guessSection(source: Source, all: Literal[], library?: Library): Sectio
     fields,
     shared: { fields: listShared(related, endpoints, [...files.values()]), warning: describeUnknownUsers() },
     notes: tls.state === 'contradicted' && files.size > 0 ? warnOfUnusedFiles(tls.setting) : [],
+    // A part of the code that may hold TLS settings, but cannot be read here.
     elsewhere: inCode.elsewhere,
     add: (settings) => (library ? addArguments(source, library, settings) : addShownSettings(source, first, settings)),
     rules,

@@ -59,6 +59,7 @@ function checkIssuance(issuance: Issuance, path: string, { evidence }: Context):
   const name = listIssuedNames(issuance).find((each) => !isPermitted(each, cas));
   if (name !== undefined)
     throw new HarmfulRepairError(t`The CA’s name constraints do not permit ${name}, which ${path} needs.`);
+  // A CA without an extended key usage allows every usage.
   const allows = ({ info: { extendedKeyUsage: allowed = usages } }: StoredCertificate, usage: string): boolean =>
     allowed.includes(usage) || allowed.includes('anyExtendedKeyUsage');
   if (!usages.some((usage) => cas.every((ca) => allows(ca, usage))))
@@ -96,6 +97,7 @@ function checkServer({ before, after }: Transition, all: readonly Transition[], 
     ...listCas(evidence).flatMap((ca) => (ca.info.selfSigned ? [[ca]] : [])),
   ];
   const workingCaFiles = possibleCaFiles.filter((roots) => isAccepted(chain, roots, { purpose: 'server', now }));
+  // If the issuer is unknown, clients have a CA file that the doctor has not seen, and the known ones prove nothing.
   const isOfUnknownIssuer = !findChain(leaf, listCas(evidence), listCas(evidence));
   if (!isOfUnknownIssuer && workingCaFiles.every((roots) => findChain(first, roots, rest))) return [];
   // A move to a new CA has its own warning, from `checkNewCa`.
@@ -200,6 +202,7 @@ function checkGainedCas({ before, after }: Transition, all: readonly Transition[
         ...loss,
         why: t`${member.files['client-ca']?.path} has changed since etcd read it, and the restart loads it.`,
       };
+    // No member's file has this CA. If most of the files share another CA, that one is meant for clients.
     const hasMajorityCa = caFiles
       .flat()
       .some((other) => isMajority(caFiles.filter((held) => hasCa(held, other)).length, caFiles));
