@@ -216,7 +216,7 @@ function shareLogin(
           fail(new DialError(kind, `${where}: ${cleanLine(why.replace(/^.*open failed: /, ''))}`));
         });
         child.stderr.on('data', (chunk: Buffer) => {
-          // The master has opened the channel.
+          // With -v, ssh prints this once the master has opened the channel.
           if (!/master session id/.test(chunk.toString())) return;
           finish();
           child.stdin.on('error', () => undefined);

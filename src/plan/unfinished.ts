@@ -75,6 +75,7 @@ export function listUnfinished(records: Records, profileArg: string, kinds?: Jou
   ];
 }
 
+/** A rotation whose current phase is `verified` is not unfinished: it waits for the user to start the next phase. */
 export function findWaitingRotation({ rotation, uninstall }: Records, profileArg: string): Unfinished | undefined {
   if (!rotation?.verified || uninstall !== undefined) return undefined;
   return {

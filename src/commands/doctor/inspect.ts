@@ -101,6 +101,7 @@ export async function inspectProfile(
   } = await readProgress(state, quote(profile.name), journalKinds);
   const scope = await buildProfileScope(io, profile, state, savedState);
   const located = locateProfile(profile, embedded?.folders);
+  // Each host also gets its last known address, which differs after the user has edited the profile's.
   located.hosts = withLastSeen(located.hosts, savedState);
   const [gathered, programs, hasOutdatedCa] = await withHosts(io, located, options, async (opened) => {
     const warningSources = embedded ? SANDBOX : readWarningSources(io, loaded, state, opened);
@@ -110,6 +111,7 @@ export async function inspectProfile(
     const warnings = returnedHosts.then((hosts) => [...warnOfWithheld(opened), ...hosts.warnings]);
     const found = await addWarnings(gather(io, scope, located, opened, options), warningSources, warnings);
     found.returnedHosts = (await returnedHosts).running;
+    // This computer's CA is outdated if the hosts' record names only other ones.
     const hasOutdatedCa =
       !embedded && (await (await loadDiagnosis()).hasNewerCa(found, savedState, opened, options.signal));
     return [found, await inspectPrograms(io, { profile, state }, opened, options), hasOutdatedCa] as const;
@@ -154,6 +156,7 @@ export async function inspectProfile(
   const [firstUnfinished] = unfinished;
   if (firstUnfinished !== undefined)
     diagnosis.unfinished = { ...firstUnfinished, isBlocking: isBlockingReplay(savedState, journalKinds) };
+  // While an operation is unfinished, the report proposes to continue that, and no rescue.
   const lostHosts = firstUnfinished === undefined ? listHostsToGiveUp(inspection.evidence) : [];
   if (lostHosts.length > 0)
     diagnosis.rescue = { hosts: lostHosts, command: formatRescueCommand(profile.name, lostHosts) };
@@ -209,6 +212,7 @@ export async function gatherEndpoints(
   if (leftOut.some(({ hasCrashed }) => hasCrashed)) evidence.hasCrashedCluster = true;
   const warnings = [...leftOut.map(({ warning }) => warning), ...warnOfWithheld(opened)];
   const clients = await listClients(located.hosts, opened, options.signal);
+  // Without a profile, the health warnings have only the samples to go by. `withReplaceable` adds the user's consents.
   return { evidence: withReplaceable(await addWarnings(evidence, ONLY_SAMPLES, warnings), given), clients };
 }
 

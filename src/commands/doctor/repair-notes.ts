@@ -36,6 +36,7 @@ export function explainNoRepair({ findings }: Diagnosis): string {
 /** Offers `--replace` for files on this computer that may belong to another cluster. */
 export function explainOtherCluster({ findings }: Diagnosis, given: EndpointOptions): ReportSection[] {
   const paths = unique(findings.flatMap(({ fix }) => fix.replaces ?? []));
+  // A user of the guide has typed no command to which a flag could be added.
   if (paths.length === 0 || given.isGuided) return [];
   return [
     text(t`To replace ${formatList(paths)} anyway:`),
@@ -90,6 +91,7 @@ export function describeLeftOver(repair: Repair, given: EndpointOptions): Report
 /** The clients that need a restart or the new CA file. */
 export function describeClients(repair: Repair, { clients = [] }: EndpointsInspection): ReportSection[] {
   const { changes, cluster } = repair;
+  // `certificates` are those to write. A CA among them that is outside its dates is renewed when it is written.
   const renewsInvalidCa = ({ certificates }: Installation) => certificates.some((each) => !isValid(each, cluster.now));
   const hasNewCa =
     changesServerCa(changes, cluster) || changes.some(({ installations }) => installations.some(renewsInvalidCa));
@@ -145,6 +147,7 @@ function describeKubeadm({ changes, program }: Repair): ReportSection[] {
 
 const MANIFESTS = '/etc/kubernetes/manifests/';
 
+/** Whether the repair edits the manifest of a static pod, on a host where kubeadm is installed. */
 const editsManifest = ({ member, settings, registration }: MemberChange): boolean =>
   member.manager?.kind === 'static-pod' &&
   member.resources?.tools.kubeadm !== undefined &&
@@ -160,6 +163,7 @@ const describeSparedFiles = ({ member: { name }, installations }: MemberChange):
 
 /** Names the place of the new CA file. A copy on this computer is preferred, because it is the easiest to pass on. */
 function locateCaFile(changes: readonly MemberChange[]): string {
+  // The first file that gets no new certificate (`issuance`) is taken for the CA file.
   const localCopy = changes
     .find(({ member }) => member.name === CLIENT)
     ?.installations.find(({ issuance }) => !issuance);
@@ -176,6 +180,7 @@ function describeRestart({ member }: MemberChange, installations: readonly Insta
     MAX_NAMED,
   );
   if (name === CLIENT) return [t`On this computer, restart any running program that uses ${files}.`];
+  // The other programs that use these files: running processes, and configuration files below /etc.
   const users = installations.flatMap(({ target }) => listUsers(member, target));
   const listNames = (kind: FileUser['kind']) =>
     unique(users.filter((each) => each.kind === kind).map((each) => each.name));

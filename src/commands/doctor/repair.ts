@@ -127,6 +127,7 @@ class RepairSession {
     let outcome: RepairResult['outcome'] = 'nothing';
     for (let round = 0; round < MAX_ROUNDS; round++) {
       const result = await this.#runRound(gathered);
+      // Declining a later round does not change the outcome of those that have run.
       if (result === 'declined' && outcome === 'nothing') outcome = result;
       if (result === 'nothing' || result === 'declined') break;
       outcome = result === 'outdated' ? 'failed' : result;
@@ -135,9 +136,9 @@ class RepairSession {
       if (result === 'failed' || this.#manualStarts.length > 0) break;
     }
     const hasRun = outcome === 'repaired' || outcome === 'failed';
-    const review = async (latest: EndpointsInspection) =>
+    const dropOutdatedAdvice = async (latest: EndpointsInspection) =>
       dismissGuesses(before.diagnosis, dropTriedSteps(latest, this.#exhaustedPlans));
-    const after = hasRun ? await this.#withKeys(gathered, review) : before;
+    const after = hasRun ? await this.#withKeys(gathered, dropOutdatedAdvice) : before;
     const replaceNotes = explainOtherCluster(after.diagnosis, this.#given);
     const notes = [...this.#notes, ...this.#manualStarts, ...this.#leftOver, ...this.#authSteps, ...replaceNotes];
     return { outcome, before, after, notes, undoId: this.#log.id, given: this.#given };
@@ -202,6 +203,7 @@ class RepairSession {
         this.#notes.push(text(t`No exact steps are available. ${cleanLine(result.message)}`));
         return 'nothing';
       }
+      // There is no user to ask for the key, or the user has already given it up for a new CA.
       if (this.#job.askCaKey === undefined || this.#given.newCa !== undefined) {
         this.#notes.push(...explainMissingKey(result, this.#given));
         return 'nothing';
@@ -225,8 +227,8 @@ class RepairSession {
   /** @returns false if the user stops */
   async #askForKey(gathered: GatheredEndpoints, { missingKeys: [missing] }: Repair): Promise<boolean> {
     if (missing === undefined) return true;
-    const test = (answer: string) => this.#withKeys(gathered, async () => undefined, [answer]);
-    const given = await askForKey(this.#job, { io: this.#io, given: this.#given, missing }, test);
+    const testKey = (answer: string) => this.#withKeys(gathered, async () => undefined, [answer]);
+    const given = await askForKey(this.#job, { io: this.#io, given: this.#given, missing }, testKey);
     this.#given = given ?? this.#given;
     return given !== undefined;
   }

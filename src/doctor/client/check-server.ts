@@ -106,6 +106,7 @@ function describeMissingCa(test: ClientTest, probe: Probe): Failure {
     };
   return {
     ...failure,
+    // If the host's trust store could not be read, it may have this CA.
     certainty: test.systemCas === undefined && !program.limits.needsCa ? 'likely' : 'proved',
     fact: t`The server certificate was signed by "${getServerIssuer(probe)}", which is not trusted by default.`,
     fix: provideCa(test, probe),
@@ -200,6 +201,7 @@ export function findServerDateFault(test: ClientTest, probe: Probe): Failure | u
   const { now, config } = test;
   const [leaf] = probe.port.chain;
   if (leaf === undefined || !isVerified(test, probe)) return undefined;
+  // The server's clock minus the client's.
   const { skewMs = 0 } = probe;
   const words =
     now < leaf.notBefore

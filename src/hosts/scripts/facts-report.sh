@@ -77,6 +77,7 @@ for dir in /proc/[0-9]*; do
     kubelet) kubelets=$kubelets$NL${dir#/proc/} ;;
     k3s-server) k3s=${dir#/proc/} ;;
     etcdctl* | etcdutl* | etcd-wizard*) ;;
+    ## `etcd_process` reports the process in $dir, and sets `pid`.
     etcd | etcd-* | etcd.*) etcd_process; etcd_pids=$etcd_pids$NL$pid ;;
   esac
 done
@@ -146,6 +147,7 @@ stats= large=$NL
 [ $# -eq 0 ] || stats=$(stat -L -c "$TAB%n$TAB%a$TAB%U$TAB%G$TAB%s$TAB%F$TAB%Z" -- "$@" 2>/dev/null)
 for line in $stats; do
   printf 'stat%s\n' "$line"
+  ## The size is the third field from the end. The path follows the tab with which the line begins.
   size=${line%"$TAB"*"$TAB"*}; size=${size##*"$TAB"}
   [ "$size" -le 262144 ] || { line=${line#?}; large=$large${line%%"$TAB"*}$NL; }
 done
@@ -193,6 +195,7 @@ list_keys() {
     fi
   done
 }
+## `asked_replaced` has shell patterns of folders to search for private keys.
 set +f
 list_keys $asked_replaced
 set -f
@@ -237,6 +240,7 @@ IFS=' '
 # report_program PATH: the version of a program that a service starts. A script could do anything, so it is not asked.
 report_program() {
   ## `known_exe` is a running etcd whose version, `known_version`, discovery-processes.sh has already read.
+  ## `usual` means the same file as `etcd`, whose version is reported separately.
   if [ "$1" -ef "$etcd" ]; then say program "$1" usual
   elif [ "$1" -ef "$known_exe" ]; then say program "$1" other "$known_version" "$known_exe"
   elif [ ! -e "$1" ]; then hidden "$1" || say program "$1" missing
@@ -245,6 +249,7 @@ report_program() {
     say program "$1" other "$version" "$(readlink -f "$1")"
   fi
 }
+## `read_version` sets `version`, and `ask_program` sets `answer` to the output of a program.
 answers=$(
   if [ -n "$named" ]; then { read_version "$etcd"; lines etcdversion "${version:+etcd Version: $version}"; } &
   elif [ -n "$etcd" ] && [ "$etcd" = "$known_exe" ]; then printf 'etcdversion\tetcd Version: %s\n' "$known_version"
@@ -261,6 +266,7 @@ answers=$(
   IFS=$NL
   for name in $asked_names; do IFS=' '; resolve "$name" & done
   IFS=$NL
+  ## `hosts_template` is set if cloud-init rewrites /etc/hosts at boot. Then the names are also looked up in DNS alone.
   for name in ${hosts_template:+$asked_names}; do IFS=' '; resolve_in_dns "$name" & done
   IFS=$NL
   for address in $asked_reverse; do IFS=' '; reverse "$address" & done

@@ -94,9 +94,11 @@ export function planProgram(context: Context): ProgramChange | undefined {
   if (consent && !context.mayReplace(consent.path)) return { ...startChange(failing), consents: [consent] };
   const identity = change.identities.at(-1);
   if (identity !== undefined) change.losses.push(describeAccess(change.title, identity));
+  // `summary` has a sentence for each changed file. Without any, only a client that has yet to load its files restarts.
   if (change.summary.length === 0 && !failing.isStale) return change;
   planRestart(change, failing);
-  if (reload === 'automatic' && change.edits.length > 0)
+  const isStaticPod = reload === 'automatic';
+  if (isStaticPod && change.edits.length > 0)
     change.losses.push({
       id: 'client-restarts',
       what: t`The kubelet restarts ${change.title}.`,
@@ -119,9 +121,11 @@ function planFiles(change: ProgramChange, fix: ClientFix, context: Context): Cli
   ];
   if (destinations.includes(undefined)) return undefined;
   if (fix.commands.length > 0 && !isSafeForRoot(change, fix, context)) return undefined;
-  const gained = needsCertificate ? undefined : findGainedIdentity(fix);
-  if (gained !== undefined) change.identities.push(gained);
+  // Even a fix that signs nothing can give the client an identity, such as by letting it read a key.
+  const gainedIdentity = needsCertificate ? undefined : findGainedIdentity(fix);
+  if (gainedIdentity !== undefined) change.identities.push(gainedIdentity);
   if (fix.commands.length > 0) {
+    // The commands create the files that the new settings (`fix.change`) name, or give access to those in `opened`.
     const created = FILE_ROLES.flatMap((role) => fix.change[role] ?? []);
     change.commands.push(...fix.commands);
     change.created.push(...created);
