@@ -118,7 +118,7 @@ function evaluateOutcome(before: ClientInspection, after: ClientInspection) {
   return { before, after, isResolved: decideVerdict(after).result !== 'fails' && !failedToConnect && !needsUnitReload };
 }
 
-/** An `idle` program runs without a connection, which is a fault only if its kind always keeps one. */
+/** True for a program that is `stopped` or `stale`. An `idle` one counts only if its kind always keeps a connection. */
 function isDisconnected({ tests: [test], diagnosis: { client } }: ClientInspection): boolean {
   if (client?.process === undefined || client.process === 'connected') return false;
   return client.process !== 'idle' || test?.config.program.staysConnected === true;
@@ -231,7 +231,8 @@ export class TestedClient implements ClientUnderRepair {
     if (isChanged) await this.inspect();
     const fixes = await this.findFixes();
     if (fixes === undefined) return undefined;
-    const memberFaults = fixes.test.cluster ? [] : fixes.memberFaults.filter(({ id }) => isRepairable(id));
+    const isOfSavedCluster = fixes.test.cluster !== undefined;
+    const memberFaults = isOfSavedCluster ? [] : fixes.memberFaults.filter(({ id }) => isRepairable(id));
     const host = this.#describeHost(fixes);
     const writers = host.name === CLIENT ? undefined : await findWriters(this.transport, fixes, this.#signal);
     return { ...fixes, memberFaults, host, writers };
@@ -312,7 +313,8 @@ interface MemberSearch {
  */
 async function findMembers(fixes: ClientFixes, given: EndpointOptions, { transport, target, job }: MemberSearch) {
   const noHint: ReportSection[] = [];
-  const urls = fixes.test.probes.filter(({ port }) => port.stage !== 'dns').map(({ endpoint }) => endpoint.url);
+  const resolvableProbes = fixes.test.probes.filter(({ port }) => port.stage !== 'dns');
+  const urls = resolvableProbes.map(({ endpoint }) => endpoint.url);
   const hosts = unique(urls.map(getUrlHost)).slice(0, MAX_LOGINS);
   const login = formatClientLogin(target);
   const isClientHost = (host: string) =>

@@ -166,7 +166,10 @@ const STEPS: Partial<Steps> = {
   files: putFiles,
   users: setUsers,
   'raft-snapshot': forceRaftSnapshot,
-  'store-revocations': async (context) => storeRevocations(context, await getHealthTarget(context), false),
+  'store-revocations': async (context) => {
+    const isReadOnly = false;
+    return storeRevocations(context, await getHealthTarget(context), isReadOnly);
+  },
 };
 
 /** Applies any action but a start, with the step for its kind: the operation's own, a job's, or else one of `STEPS`. */

@@ -170,6 +170,7 @@ function buildHost(member: Member, common: CommonSettings, usesDnsNames: boolean
     ...(peerPort !== common.peerPort && { peerPort }),
     ...(metricsUrl !== common.metricsUrl && { metricsUrl }),
     ...(dataDir !== common.dataDir && { dataDir }),
+    // A member without a WAL folder of its own gets etcd's default, or it would inherit the common one.
     ...(walDir !== common.walDir && { walDir: walDir ?? posix.join(dataDir, 'member/wal') }),
   };
 }

@@ -51,8 +51,8 @@ const readCandidates = (source: Source, client: Client): Candidate[] =>
  */
 function addEditing(config: ReadSettings, group: readonly Candidate[]): ClientConfig {
   const own = group.map(({ connection }) => connection);
-  const plan = (change: ClientChange, isNarrow: boolean) => {
-    const splices = join(own.map((connection) => planChange(connection, change, isNarrow)));
+  const plan = (change: ClientChange, { overrides }: { overrides: boolean }) => {
+    const splices = join(own.map((connection) => planChange(connection, change, overrides)));
     const source = own[0]?.source;
     if (source === undefined || splices === undefined) return [];
     const edits = toEdits(source, splices);
@@ -63,7 +63,8 @@ function addEditing(config: ReadSettings, group: readonly Candidate[]): ClientCo
   return {
     ...config,
     edit(change) {
-      const [directEdits, overridingEdits] = [plan(change, false), plan(change, true)];
+      const directEdits = plan(change, { overrides: false });
+      const overridingEdits = plan(change, { overrides: true });
       if (overridingEdits.length === 0 || isDeepStrictEqual(directEdits, overridingEdits)) return directEdits;
       return affectsOthers(directEdits) ? overridingEdits : directEdits;
     },
@@ -171,14 +172,15 @@ export function readClientText(text: string, options: ReadOptions = {}): Reading
   const source = createSource(text.length > MAX_CHARACTERS ? '' : text, options);
   // A unit or a Compose file may pass further configuration files to its programs.
   const files = source.isFile ? listLaunchedFiles(source) : [];
-  // The user's file starts at offset 0. It is among these if reading began at the unit or Compose file that uses it.
+  // The user's file starts at offset 0. It is one of those files if reading began at the unit or Compose file.
   const givenFile = files.find(({ part }) => part.start === 0);
   if (givenFile !== undefined) return readSource(givenFile);
   const ownReading = readSource(source);
+  // A further file without connections is kept for its `problem`, unless the unit or Compose file has some itself.
   const launched = files.map(readSource).filter(({ configs }) => configs.length > 0 || ownReading.configs.length === 0);
   const configs = launched.flatMap((each) => each.configs);
   if (configs.length === 0) return launched.find(({ problem }) => problem) ?? ownReading;
-  // A program's variables have been read together with its file.
+  // A program with a further file was read there, with its variables. Only the other known programs are added.
   const otherPrograms = ownReading.configs.filter(
     ({ program }) => program.id !== 'other' && !configs.some((each) => each.program.id === program.id),
   );
@@ -188,11 +190,11 @@ export function readClientText(text: string, options: ReadOptions = {}): Reading
 /** Reads one file. Each step is tried only if the more certain ones before it have found nothing. */
 function readSource(source: Source): Reading {
   const text = getOwnText(source);
-  const read = (isLibrary: boolean) =>
+  const read = ({ isLibrary }: { isLibrary: boolean }) =>
     CLIENTS.filter((client) => isLibrary === (client.isLibrary ?? false)).flatMap((client) =>
       readCandidates(source, client),
     );
-  const ofKnownPrograms = read(false);
+  const ofKnownPrograms = read({ isLibrary: false });
   const toEtcd = ofKnownPrograms.filter(({ isEtcd }) => isEtcd);
   const configs = combine(source, [...toEtcd, ...readOtherContainers(source, toEtcd)]);
   if (toEtcd.some(isUsable)) return { configs };
@@ -221,7 +223,7 @@ function readSource(source: Source): Reading {
   // The file is a known service's. A guess would take its other connections for etcd.
   if (ofKnownPrograms.some(({ config }) => config.program.service !== undefined)) return { configs: [] };
   const hasResult = (each: Candidate) => isUsable(each) || (source.isFile && each.config.unchecked !== undefined);
-  const library = read(true).find(hasResult);
+  const library = read({ isLibrary: true }).find(hasResult);
   return {
     configs: combine(source, library ? [library] : readCandidates(source, describeOtherClient()).filter(hasResult)),
   };
@@ -233,6 +235,7 @@ function readSource(source: Source): Reading {
  */
 function readOtherContainers(source: Source, known: Candidate[]): Candidate[] {
   if (!source.isFile || known.length === 0 || listContainers(source).length < 2) return [];
+  // undefined excludes the connections that are in no container.
   const taken = new Set([undefined, ...known.map(({ connection }) => connection.section.container)]);
   return readCandidates(source, describeOtherClient()).filter(
     ({ connection }) => !taken.has(connection.section.container),

@@ -173,6 +173,7 @@ function parseOpenrc({ fields }: FactRecord, texts: Texts): Service {
   };
 }
 
+/** The absolute paths of configuration files in a script. The "/etc/x.conf" of "$ROOT/etc/x.conf" is not one. */
 function listConfigPaths(script: string): string[] {
   const paths = script.match(/(?<![\w$}/.])\/[\w./@-]+/g) ?? [];
   return paths.filter((path) => /\.(?:ya?ml|conf|cfg)$|^Corefile$/.test(posix.basename(path)));

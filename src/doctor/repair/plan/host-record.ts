@@ -174,6 +174,7 @@ export class HostRecord {
       // Writing into the file keeps its owner, a link to it, and a container's mount of it.
       ...replaced.map((path) => {
         const [copy, file] = [quote(locateCopy(path)), quote(path)];
+        // A file that another account writes is read and written with that account's rights, not with root's.
         const account = writers?.get(path) ?? 'root';
         const [read, write] = [asAccount(account, `cat ${file}`), asAccount(account, `cat >${file}`)];
         if (account !== 'root') return `cmp -s ${copy} ${file} || { ${read} >${copy}.undone; ${write} <${copy}; }`;
@@ -188,6 +189,7 @@ export class HostRecord {
     const append = `| ${this.#asRoot(`tee -a ${script}`)} >/dev/null`;
     // Appends a line to the script that restores the path's present owner and mode.
     const saveAccess = (path: string): string => {
+      // The path is part of stat's format, in which a percent sign has to be doubled.
       const word = quote(path).replaceAll('%', '%%');
       const format = toWord(`chown %u:%g ${word}; chmod %a ${word}`);
       return `${this.#asRoot(`stat -Lc ${format} ${toWord(path)}`)} ${append}`;
@@ -218,8 +220,8 @@ export class HostRecord {
   }
 
   /**
-   * Records the checksums and modes after the step, so that an undo notices later changes. sha256sum skips folders and
-   * missing files.
+   * Records the checksums and modes after the step, so that an undo notices later changes. The undo script checks the
+   * checksums itself, and undo-state.sh reads the modes. sha256sum skips folders and missing files.
    */
   #recordResult({ replaced = [], created = [], renewed = [], opened = [] }: Targets): string[] {
     const record = (command: string, paths: readonly string[], ending: string): string[] => {
