@@ -49,6 +49,7 @@ export function checkProfile(rawText: string, source: string): CheckedProfile {
   assertKnownVersion(file);
   let result = parseProfile(file);
   if (!result.ok) {
+    // Refused values get a second chance: those whose meaning is clear are corrected.
     file = normalizeValues(file);
     result = parseProfile(file);
   }
@@ -122,6 +123,7 @@ function createProblemsError(problems: readonly LocatedProblem[], source: string
 /** `hosts[1].address (line 7) is "10.0.11": expected an IPv4 or IPv6 address such as 10.0.11.1` */
 export function formatProblem({ field, line, value, expected, isUnknown }: LocatedProblem): string {
   const where = `${shorten(cleanLine(field), 80)}${line === undefined ? '' : t` (line ${line})`}`;
+  // The value of an unknown field is hidden, because it may be a secret.
   return t`${where} ${value === undefined ? t`is missing` : t`is ${isUnknown ? HIDDEN_VALUE : formatValue(field, value)}`}: expected ${expected}`;
 }
 

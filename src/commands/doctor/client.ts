@@ -170,7 +170,7 @@ export async function inspectOver(
 
 /**
  * Checks the running program: it may still use the files from before a change or a CA rotation, although its settings
- * work.
+ * work. So it is checked only if the tests found no fault. `names` are the names and addresses of its host.
  */
 async function checkRunningProgram(
   io: CommandIo,
@@ -182,6 +182,7 @@ async function checkRunningProgram(
   if (test === undefined || diagnosis.client === undefined || diagnosis.findings.length > 0) return inspection;
   const { transport } = scripts;
   const isOnRemoteHost = test.host !== undefined;
+  // Processes are inspected through /proc, which this computer has only if it runs Linux.
   const processState = isOnRemoteHost || process.platform === 'linux' ? await inspectProcess(scripts, test) : undefined;
   if (processState !== undefined) diagnosis.client.process = processState;
   const rotationDiagnosis =
@@ -249,9 +250,9 @@ async function testSettings(
       cause: thrown,
     });
   };
-  const servesThisComputer =
+  const askFromThisComputer =
     cluster && (async (url: string) => isMemberServing(io, (await openProfile(io, cluster.name)).profile, url));
-  const prober = new Prober(host, signal, servesThisComputer);
+  const prober = new Prober(host, signal, askFromThisComputer);
   const pendingTests = configs.map((config) => testClient({ host, config, file, shell, cluster, signal, prober }));
   const tests = await Promise.all(pendingTests).catch(explainFailure);
   const [first, ...others] = tests;
@@ -285,6 +286,7 @@ async function testSettings(
   const diagnosis = diagnoseClient([first, ...others], CATALOGUE.causes, trials);
   const hosts = unique(first.config.endpoints.map(({ url }) => findMemberLogin(url, ssh, first)));
   const watchTarget = first.cluster ? quote(first.cluster.name) : hosts.map((each) => `--ssh ${quote(each)}`).join(' ');
+  // If the test finds no fault, the next step is to watch the members' logs while the real client runs.
   const next =
     diagnosis.findings.length === 0 && watchTarget !== '' ? [`etcd-wizard doctor ${watchTarget} --watch`] : [];
   return {

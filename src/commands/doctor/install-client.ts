@@ -219,6 +219,7 @@ async function locateOnHost(
     async write(confirm) {
       // The client may have been added since the plan.
       const { profile } = await openProfile(io, name);
+      // `findBundle` takes the options of `handoff`, but does not use `format` or `check`.
       const choice = { format: '', check: false, ...(client !== undefined && { client }) };
       const bundle = await findBundle(io, profile, quote(name), handoff, choice);
       const plan: string[] = [];

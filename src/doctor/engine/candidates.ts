@@ -105,6 +105,7 @@ function listConfirmedCauses(
     const matches = openSymptoms.flatMap(({ symptom, match }) =>
       isClientError(match) && explains(cause, symptom, causes) ? match : [],
     );
+    // The verdict is `decided` if the text shows all conditions of the cause, and `supported` if it only points to it.
     const weight = matches
       .map((match) => weighCandidate(cause, evidence, match))
       .find(({ verdict }) => verdict === 'decided');

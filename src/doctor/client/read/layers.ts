@@ -1,4 +1,8 @@
-/** Formats for the programs that put their settings together from several files: K3s, Patroni and Prometheus. */
+/**
+ * Formats for the programs that put their settings together from several files: K3s, Patroni and Prometheus.
+ * Of the notes that they add, `lost` is a setting that does not reach the program, `unseen` something that the doctor
+ * cannot check, and `unclear` such a gap that may also explain a failed test.
+ */
 import { t } from '../../../base/language.ts';
 import { commandLines, variables } from './commands.ts';
 import { getFolder, openFiles, openYamlFolder } from './files.ts';
@@ -72,13 +76,16 @@ export const k3sSettings: Format = (source) => {
   if (section === undefined) return [];
   // This file's YAML keys are already in `merged`, if there is one, but its flags are not.
   const unmergedFields = inThisFile[0]?.style === 'flag' || merged === undefined ? (inThisFile[0]?.fields ?? []) : [];
+  // Only fields with the same key replace each other below. A flag, a YAML key and a variable have different keys, and
+  // their precedence is the order of K3s's `settings` in kubernetes.ts.
   const fields = [...fromCommand, ...unmergedFields, ...(merged?.fields.map(checkEndpointList) ?? [])];
   return [{ ...section, notes, fields: [...new Map(fields.map((field) => [field.key, field])).values()] }];
 };
 
 /**
- * Patroni's settings, if it merges all YAML files of a folder. Without a launch that shows that, it is a guess: files
- * side by side may also be separate instances, as on Debian, each with its own scope and addresses.
+ * Patroni's settings, if it merges all YAML files of a folder. `source.launch` shows whether it does, if it is known
+ * how Patroni is started. Otherwise it is a guess: files side by side may also be separate instances, as on Debian,
+ * each with its own scope and addresses.
  */
 export const patroniFolder: Format = (source) => {
   const folder = getFolder(source);
@@ -131,7 +138,10 @@ const describeOverride = ({ start }: YamlNode): Note =>
     t`This can change whether and how a target is scraped. Prometheus shows the result on its Targets page.`,
   );
 
-/** Describes a Prometheus job. One that rewrites its addresses, such as a blackbox probe, does not dial its targets. */
+/**
+ * Describes a Prometheus job. One that rewrites its addresses, such as a blackbox probe, does not dial its targets.
+ * @returns false for a map that is no job
+ */
 function readScrapeJob(job: YamlNode, source: Source): Partial<Section> | false {
   const label = getText(job, 'job_name');
   if (label === undefined) return false;

@@ -102,9 +102,12 @@ class Rollout {
     }
   }
 
-  /** Changes the member's entry in the member list, and for https also its listener. */
+  /**
+   * Changes the member's entry in the member list. Either its peer URL goes from http to https (`isToHttps`), which
+   * also changes its listener and restarts it, or the member has moved to another address and needs no restart here.
+   */
   register(change: MemberChange, registration: Registration): void {
-    const { member, settings } = change;
+    const { member, settings: settingsWrittenEarlier } = change;
     const { peerUrls, previousUrls, isToHttps } = registration;
     // Other members whose address has changed cannot be reached yet, so they are neither waited for nor asked.
     const others = this.#changes.filter((each) => each !== change && (isToHttps || !each.registration));
@@ -115,7 +118,7 @@ class Rollout {
     const revert = updatePeerUrls(askedMember, { ...registration, peerUrls: previousUrls }, this.#cluster);
     const text = t`Change the peer URL of ${member.name} to ${peerUrls.join(',')}.`;
     if (isToHttps) {
-      const edits = editSettings(member, listHttpsSettings(change), settings);
+      const edits = editSettings(member, listHttpsSettings(change), settingsWrittenEarlier);
       const options = {
         checks: this.#checkOthers(change),
         hasServed: true,
@@ -124,6 +127,7 @@ class Rollout {
       this.#restart(change, { ...edits, sentences: [text, ...edits.sentences] }, options);
       return;
     }
+    // `guard` starts a step that can be undone. Its `before` commands check that the host is in the expected state.
     const { before, undo } = this.#getRecord(change).guard({});
     const tasks = [{ host: member.name, commands: before }, update];
     this.steps.push({ host: member.name, text, tasks, undo: [{ ...undo, registration }] });
@@ -210,6 +214,7 @@ class Rollout {
     const host = member.name;
     const canBecomeHealthy = this.#canFormQuorum() && !(isOut(change) && this.#mayBeRefused(change));
     const record = this.#getRecord(change);
+    // `before` checks the host's state and saves the files that the edits replace. `after` records their result.
     const { before, after, putBack: restore, undo } = record.guard({ replaced: edits.paths });
     record.markRestarted();
     const editCommands = edits.commands.length > 0 ? [...edits.commands, ...after] : [];
@@ -239,6 +244,7 @@ class Rollout {
     const loaded: HostUndo = { ...undo, isLoaded: true, ...(update && { registration: update.registration }) };
     if (member.manager?.kind === 'static-pod' && editCommands.length > 0) loaded.editsManifest = true;
     this.steps.push({ host, text: sentences.join(' '), tasks, undo: [loaded], restarts: true });
+    // The step's own wait confirms the member. Without a client for that wait, the user is asked to check instead.
     this.#unconfirmed.add(change);
     if (wait) this.#unconfirmed.delete(change);
     else if (canBecomeHealthy) this.confirm((each) => each === change);
