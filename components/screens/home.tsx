@@ -171,7 +171,8 @@ function renderLarge(list: HomeList, cells: number): { body: Rows; tail: Rows } 
 
 /** Constant height, except for long warnings. */
 function renderDetails(cluster: SavedCluster | undefined, cells: number): Line[] {
-  const lines = cluster === undefined ? [] : renderSelectedCluster(cluster, cells, true);
+  const hasTableRow = true;
+  const lines = cluster === undefined ? [] : renderSelectedCluster(cluster, cells, hasTableRow);
   return [BLANK, ...lines, ...Array.from({ length: Math.max(0, getDetailRows(cells) - lines.length) }, () => BLANK)];
 }
 

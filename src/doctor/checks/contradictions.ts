@@ -1,7 +1,8 @@
 /**
  * Rules out a suspected cause by command output that comes later in a pasted text, such as an `ls` that shows the
  * "missing" file. Each export is an `Exclusion`: it gets that output (`later`) and the suspected cause (`suspect`), and
- * returns a sentence with what the text shows instead, or undefined if the suspicion stands.
+ * returns a sentence with what the text shows instead, or undefined if the suspicion stands. `nameHost`, `nameEndpoint`
+ * and `nameSubject` give the comparable member name of a host, of a URL, and of the host that an error is about.
  */
 
 import { formatList } from '../../base/format.ts';
@@ -95,10 +96,10 @@ function isOfGateway(suspect: RuleMatch, line: LogLine, later: readonly Printed[
     other.program === 'etcdctl' &&
     nameEndpoint(other.target ?? '', other.host, evidence) === nameHost(line.host, evidence) &&
     clientIsServed(later, { ...suspect, lines: [other] }, evidence) !== undefined;
-  const isExplained = (other: LogLine): boolean =>
+  const isLaterProof = (other: LogLine): boolean =>
     (line.row ?? Infinity) < (other.row ?? 0) &&
     ((other.host === line.host && isFromGateway(other, lines)) || isServedClient(other));
-  return isFromItself(line, lines) && lines.some(isExplained);
+  return isFromItself(line, lines) && lines.some(isLaterProof);
 }
 
 /** The file that the host at fault presented to the other end; undefined if its log names none, or several. */
@@ -294,7 +295,7 @@ const listTlsPorts = (later: readonly Printed[], evidence: Evidence) =>
     return url === undefined ? [] : { url, member: nameEndpoint(url, host, evidence) };
   });
 
-/** The port in question answers with TLS. What clients get says nothing about the peer port. */
+/** The port in question answers with TLS: the peer port if the error line mentions "peer", else a client port. */
 export const portHasTls: Exclusion = (later, suspect, evidence) => {
   const served = listHealth(later, evidence).filter(({ url, isHealthy }) => isHealthy && url.startsWith('https:'));
   const all = [...served, ...listTlsPorts(later, evidence)];

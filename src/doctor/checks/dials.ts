@@ -91,7 +91,7 @@ function checkPort({ to, url, etcd }: DialEvidence, dialedUrl: UrlParts, { membe
     const text = t`The endpoint ${url} uses a port from ${to}’s --${httpFlag} (${getSettingValue(member, httpFlag)}), which serves HTTP but not gRPC${grpc === undefined ? '' : t`; ${grpc.url} serves gRPC`}.`;
     return [blameClient('listens-elsewhere', text)];
   }
-  // If the member advertises its peer port to clients, its two ports are swapped.
+  // If the member itself advertises its peer port to clients, the client is not to blame.
   if (isPortIn('listen-peer-urls') && isPortIn('advertise-client-urls')) return [];
   // Only the peer port lacks /health and serves /members.
   if (etcd?.health?.status === 404 || etcd?.members !== undefined)
@@ -120,7 +120,8 @@ function checkConnection(dial: DialEvidence, evidence: Evidence): Verdict[] {
       { id: 'connection-refused' as const, text: t`${url}: connection refused.` },
     ].flat();
   if (!NO_ANSWER_CODE.test(code)) return [];
-  // If other hosts reach the port, only this route is affected.
+  // If other hosts reach the port, only this route is affected. A dial through the target's own SSH connection
+  // (`viaSsh`) shows nothing about routes.
   const reachingHosts = unique(
     evidence.dials
       .filter((each) => each.to === to && each.url === url && each.from !== from && !each.viaSsh && hasReachedTls(each))

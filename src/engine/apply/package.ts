@@ -111,6 +111,7 @@ interface PackageJob {
 
 export function installPackage(context: ApplyContext, action: ActionOf<'install-package'>): Promise<void> {
   const { manager = 'apt', packages, reinstalls } = action;
+  // The script gets `packages` as its arguments, and takes --reinstall as the first one.
   const job: PackageJob = { ...action, manager, packages: [...(reinstalls ? ['--reinstall'] : []), ...packages] };
   const what = t`etcd could not be installed`;
   // If the hosts are offline, a release archive is offered instead. In an existing cluster that would be an upgrade.
@@ -125,6 +126,7 @@ export function installTools(context: ApplyContext, action: ActionOf<'install-to
   return runManager(context, action, { script, what, reasons: MISSING_TOOL });
 }
 
+/** Serves the plan's `mend` action, which repairs a host. Logs and errors name the step after it. */
 export const removePackages = (context: ApplyContext, job: PackageJob, what: string): Promise<void> =>
   runManager(context, job, { script: REMOVE[job.manager], what, step: 'mend' });
 

@@ -107,7 +107,9 @@ function parseHost(text: string): ReturnType<typeof parseHop> {
  * @throws AdoptionError if the profile built from it is invalid
  */
 function describeCluster(io: CommandIo, cluster: AdoptedCluster): RunningCluster {
-  const { file, members, failed, dropped } = cluster;
+  // A member's `listed` is its entry in the member list, and `running` what its host shows. `droppedSettings` has a
+  // sentence for each setting that the profile leaves out.
+  const { file, members, failed: unreadMembers, dropped: droppedSettings } = cluster;
   const isControlPlane = members.some(({ running }) => running.isControlPlane);
   const parsed = parseProfile(file);
   if (!parsed.ok)
@@ -125,8 +127,9 @@ function describeCluster(io: CommandIo, cluster: AdoptedCluster): RunningCluster
       service: running.service,
       dataDir: running.dataDir,
     })),
-    failed: failed.map(({ listed }) => listed.name),
-    changes: [...new Set([...dropped, ...(isControlPlane ? [] : listChanges(parsed.profile, cluster))])],
+    failed: unreadMembers.map(({ listed }) => listed.name),
+    // A replay does not change the settings of a control plane, which kubeadm manages.
+    changes: [...new Set([...droppedSettings, ...(isControlPlane ? [] : listChanges(parsed.profile, cluster))])],
     about: [
       ...(repair ? [repair.text] : []),
       ...describeFailed(cluster),
@@ -167,6 +170,7 @@ function describeFailed({ failed, isRecovered }: AdoptedCluster): string[] {
 }
 
 function describeMissingKeys({ file, ca }: AdoptedCluster, repair: FirstRepair | undefined): string[] {
+  // Vault keeps its CA's key (`signsAfterLogin`), and a cluster without TLS has no CA.
   if (signsAfterLogin(file) || ca === undefined) return [];
   if (repair?.kind === 'new-ca') return [];
   return ca.keyless.map(
@@ -181,6 +185,7 @@ const listChanges = (profile: Profile, { members }: AdoptedCluster): string[] =>
     const host = profile.hosts.find((each) => each.name === listed.name);
     if (host === undefined) return [];
     const layout = getLayout(profile, { name: host.name, init: running.facts.init });
+    // Any token will do: a change of the initial-… flags is not reported.
     const settings = buildMemberSettings(profile, host, { version: running.version, token: '', layout });
     return listNoticeableChanges(running.settings, Object.fromEntries(settings));
   });

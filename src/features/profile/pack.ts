@@ -219,6 +219,7 @@ export async function savePacked(
   const state = new ClusterState(io.paths.state, name);
   if (saved && saved.text !== text) await writeAtomic(`${saved.path}.${formatStamp(Date.now())}`, saved.text, 0o600);
   if (isUpdate) await replaceState(state, name, files);
+  // `saveText` below refuses a name that is taken.
   if (saved) await store.delete(name);
   if (!isUpdate)
     for (const [path, content] of Object.entries(files)) await writeAtomic(join(state.folder, path), content, 0o600);

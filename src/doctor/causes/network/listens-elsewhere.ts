@@ -77,17 +77,22 @@ const COMPOSE_IMAGE = /^image:\s*\S*\betcd\b/;
  * the host's network.
  */
 const IS_REACHABLE = anyCaseOf([
+  // The setting, with any value but a single loopback URL.
   /listen[-_]client[-_]urls["']?[= :"'[]{1,4}(?!https?:\/\/(?:127\.|localhost|\[::1\])[^,\s"']*(?:[\s"']|$))/,
   /\bbitnami\b/,
   /--net(?:work)?[= ]host/,
   /network_mode:\s*["']?host/,
+  // The flags that etcd had for this before version 2.
   /\s-(?:bind-)?addr[= ]/,
   /serving .{0,80} (?:0\.0\.0\.0|\[::\]):\d/,
 ]);
 const ETCDCTL_IN_CONTAINER = /\bexec\b.{0,200}\betcdctl\b/;
 const FAILURE_WORD =
   /\b(?:error|fail(?:s|ed|ure|ing)?|refused|reset|unreachable|unhealthy|unavailable|timed? ?out|exceeded|can ?not|can't|could ?n[o']t|unable|Empty reply|does ?n[o']t (?:work|answer|respond|connect))\b/i;
-/** Errors that show another fault: etcd did answer, or the container did not start. */
+/**
+ * Errors that show another fault: etcd did answer, or the container did not start. The numbers are error codes of the
+ * v2 API ("Error: 100: Key not found") and HTTP statuses.
+ */
 const OTHER_FAULT =
   /x509|\btls: |certificate|etcdserver: |Error response from daemon|already (?:allocated|in use)|: 1\d\d: |\b40\d\b|not found/i;
 /** Errors that only a failed connection produces. */

@@ -115,12 +115,13 @@ function chooseRemedy({ test, probe, failure }: FailureGroup[number]): Remedy {
   const keyFile = test.files.key;
   const isLocked = keyFile?.key?.encrypted && failure.id === 'key-not-parsable';
   if (probe === undefined || !isLocked) return failure.fix;
-  // The proposed certificate may be an existing one nearby. It is used only if it is this client's own.
-  const issued = provideCertificate(test, probe);
-  const existingCertificate = test.nearby.find(({ path }) => path === issued.change?.certificate);
+  // The proposal may be a certificate from the client's folders (`nearby`). That is used only if it is this client's
+  // own, and otherwise a new one is issued.
+  const proposal = provideCertificate(test, probe);
+  const existingCertificate = test.nearby.find(({ path }) => path === proposal.change?.certificate);
   const isAnonymous = false;
   return existingCertificate && isOwnPair(test, existingCertificate)
-    ? issued
+    ? proposal
     : describeIssuing(test, probe, isAnonymous);
 }
 
@@ -171,6 +172,7 @@ function describeFix(chosen: FailureGroup, texts: ReadonlyMap<string, string>): 
   if (files.length + commands.length + Object.keys(change).length === 0 && !providesFiles) return undefined;
   // Undoing the repair could not remove an ACL.
   if (commands.some((each) => each.startsWith('setfacl '))) return undefined;
+  // A fix for a pasted command changes only that command, not the access to files that other programs may use.
   if (opened.length > 0 && isPastedCommand(test)) return undefined;
   return {
     id: failure.id,
@@ -203,6 +205,7 @@ function groupEdits(all: readonly Edit[], main: string, texts: ReadonlyMap<strin
     const text = texts.get(path) ?? '';
     if (applyEdits(text, fileEdits) === undefined) return undefined;
     const rows = text.replace(/\n$/, '').split('\n');
+    // An edit without `old` text replaces nothing, and comes last in its line.
     const findColumn = ({ line, old }: Edit) => (old === undefined ? -1 : (rows[line - 1]?.indexOf(old) ?? 0));
     const edits = addCorrectedCommands(text, fileEdits).toSorted(
       (a, b) => a.line - b.line || findColumn(b) - findColumn(a),

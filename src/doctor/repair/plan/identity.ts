@@ -76,6 +76,7 @@ export function describeCertificate(subject: Subject, requirements: Requirements
     keyPath: key.path,
     isNewKey,
     publicKey: isNewKey ? undefined : key.key?.publicKey,
+    // The form of openssl's -subj: "/O=lab/CN=pi1". Attributes that Node joins with " + " become separate ones.
     subject: attributes.map((each) => `/${each.replaceAll('/', '\\/').replaceAll(' + ', '/')}`).join(''),
     names: listNames(subject, requirements, [...chain, anchor], context),
     usages: ['serverAuth', 'clientAuth'].filter((usage) => hadUsage(usage) || requirements.usages.includes(usage)),

@@ -13,6 +13,7 @@ cd @NOTIFY_FOLDER@ || exit 1
 ## host-files.ts writes the settings. `cluster` and `me` are the names of the cluster and of this host's member.
 ## `members` has a word NAME=URL for each member, `folders` the data and WAL folders, and `faults` etcd's known bugs.
 ## `ca`, `cert` and `key` are this member's client files. Each `say_*` is a text for messages, mostly a printf format.
+## `service` is the kind of alert service, and `url`, `topic`, `to` or `program` the destination there.
 ## `how` is "first" for a test, else empty.
 ## Files: `state` has the known problems, `unsent` the queued messages, and `last` the result that etcd-wizard reads.
 here=$PWD how=${1-} now=$(date +%s)
@@ -32,7 +33,7 @@ report() {
   ## systemd sets INVOCATION_ID, and reads the prefix <4> as the level "warning".
   if [ -n "${INVOCATION_ID-}" ]; then printf '<4>%s\n' "$2" >&2; else printf '%s\n' "$2" >&2; logger -t @NOTIFY_UNIT@ -- "$2" 2>/dev/null; fi
 }
-## fail TEXT: records a failed setup and exits, with status 1 only in a test.
+## fail TEXT: records a failed setup and exits. `exit` passes on the status of the comparison: 1 in a test, else 0.
 fail() { report unready "$1"; [ "$how" != first ]; exit; }
 
 ## Defines `send FILE` and `check_login`, and `why`, which prints the reason after either has failed.
@@ -89,8 +90,10 @@ fi
 . ./find-cause.sh
 ## ask ARGS: curl with this member's client certificate.
 ask() { curl -q -g -s --noproxy '*' --cacert "$ca" --cert "$cert" --key "$key" "$@"; }
+## Whether /health, with QUERY appended, says "health":"VALUE". VALUE is true or false.
 # has_health URL QUERY VALUE
 has_health() { case $(ask --max-time 3 "$1/health?serializable=true$2") in *'"health":"'$3*) ;; *) false ;; esac; }
+## Prints NOSPACE or CORRUPT if the member is healthy but for that alarm, else a dash.
 # find_alarm URL: etcd 3.4 does not name the alarm, but can be told to ignore it.
 find_alarm() {
   if ! has_health "$1" '' false; then echo -
@@ -146,6 +149,7 @@ own() {
     [ $((now - $(to_number "$saved"))) -le $((2 * every + @GRACE_SNAPSHOT@)) ] || printf '%s\n' "own snapshot $me $text"
     state= copied=
     { read -r _ state _ text; read -r _ copied _; } <../snapshots/copied
+    ## Goes on only if copies are set up and the last one has failed. `exit` leaves just this subshell.
     case ${copy_to:+$state} in failed | unready) ;; *) exit ;; esac
     # Others may have copied for an interval before this host hears of it.
     [ $((now - $(to_number "$copied"))) -gt $((2 * every + @GRACE_COPY@)) ] || exit

@@ -108,6 +108,7 @@ export async function buildRequest(
     '--control-plane-endpoint': endpoint,
     '--pod-network-cidr': podNetworkCidr,
   };
+  // `requirements` are the ids of the findings that keep the program from starting.
   const describeResult = ({ findings }: Plan) =>
     findings.some(({ id }) => PROGRAMS[kind].requirements?.includes(id))
       ? t`${title} has its files, but needs the steps below before it can run.`
