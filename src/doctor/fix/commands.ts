@@ -192,10 +192,11 @@ function fillCommand(command: string, { evidence, member, files, evidenceText }:
   if (member === undefined) text = put(text, /\/var\/lib\/etcd(?![\w-])/g, findLoggedDataDir(evidence.lines));
   text = put(text, /(?<=\s)FILE(?=\s|$)/g, files.any);
   if (/^etcdctl (?!--user|--help)/.test(text)) text = withClient(text, evidence, slot);
-  if (evidence.source === 'lines') text = runInContainer(text, evidence);
-  if (evidence.source === 'lines' && runsWithPodman(evidence.lines))
-    text = text.replace(/\bdocker (?=[a-z])/g, 'podman ');
-  if (evidence.source === 'lines' && runsWithDocker(evidence.lines)) text = toDocker(text);
+  const isPastedText = evidence.source === 'lines';
+  if (isPastedText) text = runInContainer(text, evidence);
+  if (isPastedText && runsWithPodman(evidence.lines)) text = text.replace(/\bdocker (?=[a-z])/g, 'podman ');
+  if (isPastedText && runsWithDocker(evidence.lines)) text = toDocker(text);
+  // A remedy's own `ssh -p PORT LOGIN …` also gets the member's key file and jump host.
   if (member?.login && text.startsWith('ssh -p '))
     text = ['ssh', ...listRouteOptions(member.login.ssh), text.slice('ssh '.length)].join(' ');
   return text.replace(SLOT, (_, index: string) => values[Number(index)] ?? '');
@@ -264,6 +265,7 @@ const ON_WINDOWS: readonly (readonly [RegExp, string])[] = [
   [/^date -u$/, 'w32tm /query /status'],
   [/^getent hosts (\S+)$/, 'Resolve-DnsName $1'],
 ];
+/** A program that Windows has too, without a pipe to grep or a Unix path. */
 const RUNS_ON_WINDOWS =
   /^(?:etcd|etcdctl|etcdutl|etcd-wizard|openssl|kubectl|docker|curl|netstat|ipconfig|w32tm|(?:Get|Start|Stop|Restart|Resolve)-\w+) (?!.*(?:\| grep|\/etc\/|\/var\/|\/dev\/))/;
 
@@ -317,6 +319,7 @@ function runInContainer(command: string, { manager, lines }: Evidence): string {
   return kind === 'static-pod' ? `sudo crictl exec $(sudo crictl ps --name etcd -q) ${command}` : command;
 }
 
+/** Whether the pasted text shows etcdctl being run directly: at the start of a line, after a prompt, or with sudo. */
 const hasEtcdctlOnHost = memoizeByLog((lines) =>
   lines.some(({ raw }) => /(?:^|[$#] ?|\bsudo |\bETCDCTL_API=\d )(?:\S*\/)?etcdctl /.test(raw)),
 );

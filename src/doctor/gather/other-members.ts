@@ -39,7 +39,8 @@ interface Observer extends HostContext {
 export async function observeOthers(context: HostContext, credentials: DialCredentials): Promise<OtherMember[]> {
   const { evidence, transports } = context;
   // An observer is a member whose etcd settings were read from its host.
-  // If the user gave endpoints and client files but no login, only those connections were asked for.
+  // If the user gave endpoints and client files (`client`) but no SSH login, the user has asked for no connections
+  // beyond those endpoints, so such a member is no observer.
   const possibleObservers = evidence.members.filter(
     ({ settings, login }) => settings.length > 0 && (login || !evidence.client),
   );
@@ -85,6 +86,7 @@ async function observeMember(listed: ListedMember, observer: Observer): Promise<
   const probe = (port: DialEvidence['port']) => {
     const { url } = urls[port];
     const { from, transport, signal } = observer;
+    // With no `certificates` to try, only the ServerHello is read, so the member logs no rejected certificate.
     const options = { credentials: {}, certificates: [], dial: dialOnHost(transport, url), signal };
     return inspectPort({ from: from.name, to: name, port, url }, options);
   };
@@ -92,8 +94,8 @@ async function observeMember(listed: ListedMember, observer: Observer): Promise<
   const [clientDial] = dials;
   const result = findPortFault(dials, observer) ?? (await sampleMember(listed, urls.client, clientDial, observer));
   const isListening = dials.some((dial) => dial.port === 'peer' && hasReachedTls(dial));
-  const peer = dials.find(({ port, chain }) => port === 'peer' && chain.length > 0);
-  const presented = peer && { url: peer.url, chain: peer.chain, chainPem: peer.chainPem };
+  const peerDial = dials.find(({ port, chain }) => port === 'peer' && chain.length > 0);
+  const presented = peerDial && { url: peerDial.url, chain: peerDial.chain, chainPem: peerDial.chainPem };
   return { name, host: urls.peer.host, peerPort: urls.peer.port, isListening, presented, ...result };
 }
 
@@ -150,6 +152,7 @@ async function sampleMember(
   observer.clients.push(client);
   const sample = await askHealth(client, observer.signal);
   if (sample === undefined) return { state: 'unseen' };
+  // Another member has answered, as after a wrong guess of the URL.
   if (sample.memberId !== undefined && formatMemberId(sample.memberId) !== id) return { state: 'unseen' };
   // The latency includes the way through SSH, so it is not reported.
   delete sample.latencyMs;

@@ -47,6 +47,7 @@ export function createFix(
     return { ...createRenewal(profileName, renew), afterSigning: formatFixCommand(profileName) };
   if (renew) return createRenewal(profileName, renew);
   if (remediation) return createRepair(profileName, remediation);
+  // Like a replay, this applies all of the profile's pending edits (`owns`), and may do nothing special (`allowed`).
   return writesNames && { owns: ALL_FIELDS, allowed: {}, plan: WRITE_NAMES };
 }
 
@@ -115,6 +116,7 @@ function planClockFixes(cluster: ClusterView, { clocks }: Remediation, view: Hos
     // Only a time service that the host already has is used. Choosing one is left to the user.
     ...((service ?? unit) === undefined ? [] : getClockCommands({ ...facts, privilege: 'root' })),
   ];
+  // 'mend' is the general kind of action, which runs its commands as they are shown.
   return planAction('mend', name, {
     id: `clock:${name}`,
     title: t`set the clock, which is ${Math.round(Math.abs(errorMs) / 1000)} s ${errorMs < 0 ? t`behind` : t`ahead`}: ${commands.join('; ')}`,
@@ -152,7 +154,8 @@ function planFolderFixes(remediation: Remediation, { name, layout }: HostView): 
 
 /**
  * Writes the members' names to /etc/hosts, which overrides DNS and which etcd reads without a restart. Once one host
- * needs that, the names are also written on hosts that would lose one at their next boot.
+ * needs that, the names are also written on hosts that would lose one at their next boot. `leadsTo` tells whether a
+ * name's addresses are those of the member `target`.
  */
 function planNameFixes(cluster: ClusterView, { names: hostsWithBadNames = [] }: Remediation, view: HostView): Action[] {
   const isNeeded = cluster.hosts.some((target) =>
@@ -171,6 +174,7 @@ const HOME_FOLDER = /^(?:\/root|\/home|\/run\/user)(?:\/|$)/;
 /** Drop-ins that override a setting of this cluster's file. */
 function findOverridingDropIns(cluster: ClusterView, { effective }: Remediation, view: HostView): string[] {
   const { layout, name } = view;
+  // The doctor passes the effective settings only of members with a finding.
   const effectiveSettings = effective[name];
   const dropIns = view.runtime.listOverrides(view);
   if (effectiveSettings === undefined || dropIns.length === 0) return [];
@@ -183,7 +187,8 @@ function findOverridingDropIns(cluster: ClusterView, { effective }: Remediation,
     if (!variable.startsWith('ETCD_') || variable.startsWith('ETCD_INITIAL_')) return false;
     if (found?.value === wanted[variable]) return false;
     if (wanted[variable] !== undefined) return true;
-    // An extra setting is left alone if a profile could also set it, such as a log level.
+    // An extra setting is left alone if a profile could also set it, such as a log level. `checkExtraArgs` lists
+    // the flags that a profile must not set.
     return found !== undefined && checkExtraArgs({ [found.flag]: '' }).length > 0;
   };
   const ownSettings = Object.keys(wanted).map((each) => [each, actual.get(each)] as const);

@@ -38,7 +38,7 @@ function findAddresses(
   const keys = [...(settings.urls ?? []), ...(settings.hosts ?? [])];
   const found = findField(section, keys);
   if (found !== undefined) {
-    // A variable that is set again loses its first value.
+    // A variable, such as ETCDCTL_ENDPOINTS, loses its first value if it is set again. Any other key adds addresses.
     const fields = /^[A-Z\d]+_/.test(found.key) ? [found] : section.fields.filter(({ key }) => key === found.key);
     return { addresses: fields.flatMap(listAddresses), assumptions: [] };
   }
@@ -48,6 +48,7 @@ function findAddresses(
   const key = chooseKey(section, keys) ?? '';
   if (text === undefined) return { addresses: [], assumptions: [] };
   const place = { start: loggedUrl?.index ?? section.start, end: loggedUrl?.index ?? section.start };
+  // A made-up field without any text of its own. `write` quotes a replacement for a value; `String` adds no quotes.
   const field = { ...place, key, name: key.split('.').at(-1) ?? '', values: [{ ...place, text, write: String }] };
   return { addresses: listAddresses(field), assumptions: [t`No endpoint is set, so ${text} was assumed.`] };
 }
@@ -191,9 +192,11 @@ function listTargets(
     const scheme = getScheme((decidingAddress ?? address).scheme ?? schemeSetting);
     const port = address.port ?? portSetting ?? getDefaultPort(rules, scheme);
     const name = findText(section, settings.serverName) ?? rules.expectedName ?? address.host.replace(/[[\]]/g, '');
+    // `resolved` has the addresses that the program is told to dial in place of a "host:port".
     const url = formatAddress(address, { scheme, port, host: section.resolved?.get(`${address.host}:${port}`) });
     const setting = toSetting(source, address.field, address.value, formatAddress(address));
     const endpoint: ClientEndpoint = { url, ...(name && verifies && !UNRESOLVED.test(name) && { name }), setting };
+    // Only the field that `findAddresses` makes up for an assumed address is not in the section.
     if (!section.fields.includes(address.field)) endpoint.isDefault = true;
     return { address, endpoint };
   });

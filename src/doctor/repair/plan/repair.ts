@@ -108,6 +108,7 @@ export function planRepair(
  * member.
  */
 function planCommandsAlone(cluster: Cluster): Repair | undefined {
+  // A member has `manualStart` if its user starts it by hand. A step has it if it asks the user for such a start.
   const members = cluster.evidence.members.filter((each) => isInspected(each) && each.manualStart && !each.process);
   if (members.length === 0) return undefined;
   const repair = planMembers({ ...cluster, evidence: { ...cluster.evidence, members } });
@@ -253,6 +254,7 @@ function assertNoRancherFiles(
 function assertSupportedMembers({ evidence: { members } }: Cluster): void {
   if (!members.every((one) => members.every((other) => isSameCluster(one, other))))
     throw new NoStepsError(t`The members belong to different clusters.`);
+  // This flag names another certificate for dialing the peers, and the inspection does not read that file.
   if (members.some((member) => getSettingValue(member, 'peer-client-cert-file') !== ''))
     throw new NoStepsError(t`The file in peer-client-cert-file was not checked.`);
 }
@@ -273,6 +275,7 @@ function planChanges(cluster: Cluster, authorities: Authorities) {
     planKeyPairs(change, context);
     planAccess(change, cluster);
     planSchemes(change, cluster);
+    // `preferKubeadm` turns the change into a renewal by kubeadm if it can, and returns whether it did.
     if (!preferKubeadm(change, cluster)) planHostClients(change, context);
     planAutoTls(change, cluster);
     planStart(change, cluster);
@@ -300,6 +303,8 @@ function planReload(change: MemberChange, isProved: boolean, { findings, move }:
     move !== undefined || (canRestart(change.member) && findings.some(({ id }) => caCauses.includes(id)));
   if (!isProved && !(isSuspect && [files['client-ca'], files['peer-ca']].some(isChangedSinceStart))) return;
   change.hasNewCa = true;
+  // `faults` are the kinds of faults that this change repairs. An old CA can show as any of these.
   change.faults.add('trust').add('dates').add('outdated-ca');
+  // Until its restart, the member may refuse new connections from its repaired peers, although open ones work.
   if (isChangedSinceStart(files['peer-ca']) && (isProved || sample?.healthy !== true)) change.refusesPeers = true;
 }

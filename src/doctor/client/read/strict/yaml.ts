@@ -64,7 +64,11 @@ export const checkYaml = parseOnce((source): Note[] => {
   return [isUncertain ? unseen(at, describeInvalidYaml()) : refused(at, describeInvalidYaml())];
 });
 
-/** The keys of each map, by its path. `[]` marks a list of such maps. */
+/** Limits on the work for a large file: how many keys of a map and items of a list are checked. */
+const MAX_KEYS = 100;
+const MAX_ITEMS = 200;
+
+/** The keys of each map, by its path. `[]` marks a list of such maps, or of plain values if it has no keys. */
 type Schema = Record<string, string[]>;
 
 /**
@@ -74,7 +78,7 @@ type Schema = Record<string, string[]>;
 function checkKeys(source: Source, map: YamlNode, path: string, schema: Schema): Note[] {
   const known = schema[path] ?? [];
   const repeated = map.repeated ? [refused(map.repeated.start, t`${map.repeated.name} is set twice.`)] : [];
-  const notes = map.children.slice(0, 100).flatMap((child): Note | Note[] => {
+  const notes = map.children.slice(0, MAX_KEYS).flatMap((child): Note | Note[] => {
     // The schema covers neither YAML's merge key nor Prometheus's many kinds of service discovery.
     if (child.key === '<<' || child.key.endsWith('_sd_configs')) return [];
     if (!known.includes(child.key)) {
@@ -87,7 +91,7 @@ function checkKeys(source: Source, map: YamlNode, path: string, schema: Schema):
     if (inner in schema) return child.kind === 'map' ? checkKeys(source, child, inner, schema) : invalid(child);
     if (!(`${inner}[]` in schema)) return [];
     if (child.kind !== 'list') return invalid(child);
-    return child.children.slice(0, 200).flatMap((item) => checkKeys(source, item, `${inner}[]`, schema));
+    return child.children.slice(0, MAX_ITEMS).flatMap((item) => checkKeys(source, item, `${inner}[]`, schema));
   });
   return [...repeated, ...notes];
 }
@@ -148,15 +152,16 @@ export function checkPatroni(source: Source, section: Section): Note[] {
     const note = lost(other.start, t`Patroni uses the ${other.key} section and ignores etcd3.`);
     notes.push({ ...note, name: `${other.key}:`, words: t`Remove the ${other.key} section.` });
   }
-  const isOwnFile = root.children.some(({ key }) => /^(?:scope|restapi|bootstrap)$/.test(key));
+  const isPatronisOwnFile = root.children.some(({ key }) => /^(?:scope|restapi|bootstrap)$/.test(key));
   const nested = nodes.flatMap(({ children }) => children).find(({ key }) => /^etcd3?$/.test(key));
-  if (isOwnFile && nested && !getChild(root, 'etcd3') && !getChild(root, 'etcd')) {
+  if (isPatronisOwnFile && nested && !getChild(root, 'etcd3') && !getChild(root, 'etcd')) {
     const note = lost(nested.start, t`${nested.key} is indented, so it belongs to the section above it.`);
     notes.push({ ...note, name: `${nested.key}:`, words: t`Move the section to the top level.` });
   }
   const addresses = section.fields.filter(({ key }) =>
     /^(?:restapi|postgresql)\.(?:listen|connect_address)$/.test(key),
   );
+  // Reports stray quotes or a backslash that would become part of an address.
   notes.push(...addresses.flatMap((field) => checkLiteral(field, field.values[0])));
   // Missing sections are reported only for a file that looks complete. Otherwise other files or variables may supply
   // them. `source.launch` is set if the program's start, with its variables, was read too.
