@@ -5,6 +5,7 @@
  *
  * In the `GuideContext`, `ssh` is the login of the client's host, and `host` is the same host with its saved address
  * and login. `pasted` is the report on the user's error, and `checked` the step that shows the check of the cluster.
+ * `tested` are the settings that were just tested. A step's `withUser` repeats its work with another SSH username.
  */
 
 import { asWizardError } from '../../../src/base/errors.ts';
@@ -276,19 +277,20 @@ function askCluster(
 
 /**
  * Watches etcd's logs for a rejected connection while the user runs the client.
- * @param askOther asks for another cluster; given if the hosts are remembered ones, which may be wrong this time
+ * @param askOtherHosts asks for another cluster; given if the hosts are remembered ones, which may be wrong this time
  */
 function watch(
   services: DoctorServices,
   context: GuideContext,
   cluster: { profile: string } | { ssh: string },
-  askOther?: (reason?: string) => GuideStep,
+  askOtherHosts?: (reason?: string) => GuideStep,
 ): GuideStep {
   const { pasted, memory } = context;
   const ssh = 'ssh' in cluster ? cluster.ssh : '';
   const run = async (job: DoctorJob): Promise<GuideStep> => {
     const { report, login } = await services.watch(cluster, job);
-    const rememberedCluster = askOther && memory?.recallCluster();
+    // Newly typed logins are remembered. If these hosts were recalled, the rest of that cluster's entry is kept.
+    const rememberedCluster = askOtherHosts && memory?.recallCluster();
     if (ssh && ssh !== rememberedCluster?.ssh)
       memory?.rememberCluster({ ...(rememberedCluster ?? services.readEndpoints()), ssh }, pasted);
     const test = () => testRejected(services, context, login);
@@ -298,26 +300,29 @@ function watch(
         key: KEYS.checkAgain,
         label: t`Watch again`,
         detail: t`and rerun the client`,
+        // The new report takes the place of this one, so going back skips it.
         replaces: true,
         next: () => step,
       },
     ];
-    if (askOther) actions.push({ key: 'o', label: t`Another cluster`, detail: t`enter its hosts`, next: askOther });
+    if (askOtherHosts)
+      actions.push({ key: 'o', label: t`Another cluster`, detail: t`enter its hosts`, next: askOtherHosts });
     return { kind: 'report', report: { ...report, pasted }, actions };
   };
   const step: GuideStep = {
     kind: 'work',
     title: t`Watching etcd’s logs`,
+    // The user may end the watch early, and still gets its result.
     canFinish: true,
     run: (job) =>
       run(job).catch((thrown: unknown) => {
-        if (askOther === undefined || job.signal.aborted) throw thrown;
-        return askOther(asWizardError(thrown).message);
+        if (askOtherHosts === undefined || job.signal.aborted) throw thrown;
+        return askOtherHosts(asWizardError(thrown).message);
       }),
   };
   if (ssh)
     step.withUser = (user, connectedHosts) =>
-      watch(services, context, { ssh: switchUser(ssh, user, connectedHosts) }, askOther);
+      watch(services, context, { ssh: switchUser(ssh, user, connectedHosts) }, askOtherHosts);
   return step;
 }
 

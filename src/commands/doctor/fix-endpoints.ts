@@ -57,6 +57,7 @@ export async function fixEndpoints(
     });
 
   let result = await repair(given, true);
+  // If the logins do not cover all members, the user is offered to add the rest, and the repair runs again with them.
   if (canAsk(io) && findOtherLogins(result.before, given) !== undefined) {
     const withAllLogins = await completeLogins(io, keepInstance(given, result.before.evidence), result.before);
     if (withAllLogins === undefined) await printInspection(result.before, given);

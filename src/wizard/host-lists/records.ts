@@ -76,15 +76,16 @@ export function toEntries(records: readonly ListedRecord[]): ListEntry[] {
   );
 }
 
-function toEntry({ record, line, groups = [], ...listEvidence }: ListedRecord): ListEntry {
+function toEntry({ record, line, groups = [], ...evidenceFromReader }: ListedRecord): ListEntry {
   const { host, addresses } = toListedHost(record);
-  const described = Object.entries(record).flatMap(([title, text]) => (isEvidenceTitle(title) ? [text] : []));
+  // The values that tell what the device is and whether it is up, such as its OS, vendor, MAC address or state.
+  const descriptions = Object.entries(record).flatMap(([title, text]) => (isEvidenceTitle(title) ? [text] : []));
   const roles = (readField(record, 'groups') ?? '').split(/[,;|+]/).map((each) => each.trim());
-  const evidence = readEvidence([...described, record.online === 'false' ? 'offline' : ''].join(' '));
+  const evidence = readEvidence([...descriptions, record.online === 'false' ? 'offline' : ''].join(' '));
   return {
     host,
     line,
-    evidence: { ...evidence, addresses, groups: [...roles.filter(Boolean), ...groups], ...listEvidence },
+    evidence: { ...evidence, addresses, groups: [...roles.filter(Boolean), ...groups], ...evidenceFromReader },
     // A name without a letter, such as a row number, is no loss. U+FFFD is a letter that a wrong encoding has damaged.
     hasUnusableName: host.name === undefined && /[\p{L}\ufffd]/u.test(readName(record) ?? ''),
     note: describeIgnored(record, host),
@@ -146,10 +147,12 @@ function toListedHost(record: HostRecord): { host: ListedHost; addresses: Listed
     [record.ipv4 ?? ''].find(isPublicAddress);
   const etcdAddressText = readField(record, 'address', (value) => pickAddress(value) !== undefined) ?? '';
   const etcdAddress = pickAddress(etcdAddressText);
+  // An IP address in the name's column, as in an inventory that lists its hosts by address.
   const addressAsName = readField(record, 'name', (value) => isIP(trimAddress(value)) !== 0);
   const dnsAddress = readField(record, 'address', (value) => value.includes('.') && isDnsName(trimAddress(value)));
   // A mistyped address is kept so that it is reported. Falling back to the name could lead to a different host.
   const mistypedLogin = readField(record, 'login', isAddressLike);
+  // The addresses under every title that suggests one, even an unknown title such as "Storage IP".
   const otherAddresses = Object.entries(record).flatMap(([key, text]) =>
     isAddressTitle(key) ? findLabeledAddresses(text) : [],
   );
@@ -170,6 +173,7 @@ function toListedHost(record: HostRecord): { host: ListedHost; addresses: Listed
   const ssh = {
     host: sshTarget === undefined || trimAddress(sshTarget) === address ? undefined : trimAddress(sshTarget),
     user: readField(record, 'user') ?? /^([^@\s]+)@/.exec(etcdAddressText)?.[1],
+    // A service's port is dropped. A port from a title that is specific to SSH stays.
     port: hasServicePort(record) && port === readPort(record.port) ? undefined : port,
     identityFile: readField(record, 'identityFile'),
     jump: readJump(record),

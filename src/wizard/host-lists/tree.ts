@@ -52,6 +52,7 @@ export function readTree(value: unknown): HostList | undefined {
     const nameKey =
       found.length === 1 ? keys.at(-1) : keys.find(({ index }) => hostsBelow.get(toKey(path, index)) === 1);
     // A numeric part of a path is an array index. Terraform wraps each output in a key "value".
+    // The key of a list names no host, unless the list has the only host and the key is neither a role nor an address.
     const isKeyOfList =
       nameKey !== undefined &&
       typeof path.slice(nameKey.index + 1).find((key) => key !== 'value') === 'number' &&
@@ -66,6 +67,7 @@ export function readTree(value: unknown): HostList | undefined {
       .map(({ key }) => key);
     return { record: { ...record, ...(name && { name }) }, groups: [...(group ? [group] : []), ...groups.reverse()] };
   });
+  // All hosts have the same parent.
   const isOneList = found.length > 1 && new Set(found.map(({ path }) => toKey(path, path.length - 2))).size === 1;
   const isObserved = found.some(({ record }) => Object.keys(record).some(isObservedTitle));
   // One list that a person wrote is an "inventory". Scattered hosts or a program's output are a less certain "survey".
@@ -116,6 +118,7 @@ function findOneHost(
   if (innerAddresses.some((each) => (readName(each.record) ?? name) !== name)) return undefined;
   const fields = innerAddresses.filter(({ isField }) => isField);
   const isNamed = name !== undefined;
+  // The object itself, and not one inside it, has an address under a known key.
   const hasDirectField = fields.some(
     (each) => each.path.length === path.length + 1 && findField(String(each.path.at(-1))) !== undefined,
   );
@@ -127,11 +130,12 @@ function findOneHost(
   // A named object with its own address field may have two addresses in one network.
   const isClearlyOneHost = isNamed && hasDirectField && innerAddresses.length < 3;
   if (!isOneHost && !isClearlyOneHost) return undefined;
-  const values: Record<string, string> = {};
+  // The inner addresses by title. Several under one title are joined with spaces.
+  const addressesByTitle: Record<string, string> = {};
   for (const [title, text] of fields.flatMap((each) => Object.entries(each.record)))
-    if (isAddressTitle(title)) values[title] = `${values[title] ?? ''} ${text}`;
+    if (isAddressTitle(title)) addressesByTitle[title] = `${addressesByTitle[title] ?? ''} ${text}`;
   const roles = JSON.stringify(object.metadata ?? '').match(/(?<="node-role\.kubernetes\.io\/)[\w-]+/g);
-  return [{ ...first, path, record: { ...record, ...values, ...(roles && { roles: roles.join() }) } }];
+  return [{ ...first, path, record: { ...record, ...addressesByTitle, ...(roles && { roles: roles.join() }) } }];
 }
 
 /**
@@ -149,6 +153,7 @@ function readLeaf(text: string, path: Path): Found[] {
   const keys = path.filter((each) => typeof each === 'string');
   const key = keys.findLast((each) => each !== 'value') ?? '';
   const parts = text.split(',').map((part) => part.trim().split(/\s+/));
+  // As in /etc/hosts, names follow the address.
   const isHostsLine = parts.every((words) => words.length > 1);
   // A "title" is a key; a "place title" is a known key for the address that etcd or SSH uses.
   // In `nameservers: { addresses: … }` the outer key has the meaning.
@@ -160,6 +165,7 @@ function readLeaf(text: string, path: Path): Found[] {
   const interfaceName = keys.findLast(isInterface);
   return parts.flatMap(([word = '', ...names], index): Found[] => {
     const [, user, target = ''] = /^(?:([\w.-]+)@)?(.*)$/.exec(word) ?? [];
+    // Removes the port and brackets of `10.0.11.1:2379` or `[fd00::1]:2379`.
     const address = trimAddress(target).replace(/^([\d.]+):\d+$|^\[(.*)\](?::\d+)?$/, '$1$2');
     const isHost = isIP(address) !== 0 && validateAddress(address) === undefined;
     if (!isHost || !names.every((each) => isDnsName(each) || MEMBER_NAME.test(each))) return [];

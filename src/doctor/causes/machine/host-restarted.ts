@@ -157,6 +157,7 @@ const chooseRemedy = (kind: Manager['kind'] | undefined): Remedy | undefined => 
       instructions: t`Check the container’s events at the time of the signal: a health check that restarts it, low memory, or a tool such as compose or Swarm that recreated it.`,
       commands: COMMANDS.container ?? [],
     };
+  // Other known managers get the cause's own remedies.
   if (kind !== undefined) return undefined;
   return {
     instructions: [

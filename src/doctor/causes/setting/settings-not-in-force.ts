@@ -69,6 +69,7 @@ const detectOtherCertificate = forEachDial((dial, evidence) => {
     return undefined;
   // A certificate of a proxy is another cause.
   if (detectTlsInterception(evidence).some(({ values }) => values?.target === dial.url)) return undefined;
+  // Only a file that is mounted into a container explains the difference, and only then can a replay fix it.
   const isMounted = file.inside?.mounted === true;
   return {
     ...(!isMounted && { certainty: 'likely', isManual: true }),
@@ -148,6 +149,7 @@ const detectUnreadSettings: Check = inPastedText((evidence) => {
       commands: [({ settings }) => settings, ({ restart }) => restart],
     };
   const [member, ...others] = members.filter(({ settings }) => settings.length > 0);
+  // With the settings of several members, it is unknown whose log this is.
   if (member === undefined || others.length > 0) return [];
   const unusedSettings = member.settings.filter(
     (each) => isCustomValue(each) && defaultLines.some(({ raw }) => DEFAULT_MESSAGES[each.flag]?.test(raw)),

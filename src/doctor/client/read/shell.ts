@@ -104,7 +104,8 @@ class ShellReader {
     for (const spans of splitCommands(file, file.part)) {
       end = this.outline.add(spans, file.text.slice(end, spans[0]?.start)).end;
       this.#launch = { user: findCronUser(file, file.text.slice(spans[0]?.start, end)) ?? user, directives };
-      this.#visit(spans, quote, { notes: isShellFile(file) ? checkLineBreaks(file, spans, false) : [] });
+      const isUnit = false;
+      this.#visit(spans, quote, { notes: isShellFile(file) ? checkLineBreaks(file, spans, isUnit) : [] });
     }
   }
 
@@ -170,7 +171,7 @@ class ShellReader {
 
   /**
    * Removes a word's quotes and fills in its variables. A variable that holds a list yields several words, an empty one
-   * none.
+   * none. `write` quotes a replacement for the word, so that a fix can edit it.
    */
   #expand(span: TextRange, write: Value['write'], outer?: Word[]): Word | Word[] {
     const source = this.#source;
@@ -182,6 +183,7 @@ class ShellReader {
       (isOnHost ? findHostVariable(source, name, findSwitchedUser(outer ?? []) ?? this.#launch.user) : undefined) ??
       this.#environment.get(name);
     const raw = (isOnHost ? fillHostValues(source, slice(source, span)) : slice(source, span))
+      // A shell expands the ~ in `~/ca.pem` and `NAME=~/ca.pem`. systemd does not.
       .replace(/^(\w+=)?~(?=\/)/, hasShell ? '$1$HOME' : '$&')
       // systemd passes "$$" on to a shell as "$".
       .replace(/\$\$/g, (whole) => (this.#unit && hasShell ? '$' : whole))
@@ -200,6 +202,7 @@ class ShellReader {
   /** Reads a command or a list of flags within the word. A list that is assigned to a variable is remembered. */
   #visitNested(word: Word, outer: Word[]): void {
     const raw = slice(this.#source, word);
+    // In `OPTIONS=(--cacert x)`, `opening` is `OPTIONS=(` and `inner` is `--cacert x`.
     const [, opening, inner = ''] = NESTED.exec(raw) ?? [];
     const name = ASSIGNMENT.exec(raw)?.[1] ?? '';
     if (opening === undefined || QUOTED_FLAG.test(raw)) {
@@ -210,6 +213,7 @@ class ShellReader {
     const spans = splitCommands(this.#source, { start, end: start + inner.length });
     const context = { outer, nesting: findNesting(opening, inner) };
     const words = spans.flatMap((each) => this.#visit(each, (text) => quoteWithin(opening, text), context));
+    // With `NAME=$(…)`, the variable gets the command's output, and not these words.
     if (name !== '' && !opening.includes('$')) this.#lists.set(name, words.slice(0, 200));
     else this.#lists.delete(name);
   }
@@ -273,6 +277,7 @@ class ShellReader {
     const isSourcing = /^(?:\.|source)$/.test(name) && /^[a-z_./$]/i.test(argument);
     const isPastedUnitLine = !this.#source.isFile && name.startsWith('EnvironmentFile=');
     if ((isSourcing || isPastedUnitLine) && this.#sourcedCount++ < MAX_SOURCED) this.#readSourced(first, argument);
+    // `cd`, `cd ~` and `cd -` are all taken to lead to $HOME.
     if (name === 'cd' || name === 'pushd')
       this.#folder = joinPath(this.#folder ?? getFolder(this.#source), argument.replace(/^[-~]?$/, '$$HOME'));
     // `set -a`, `set -ea` or `set -o allexport`; "+" in place of "-" turns it off.

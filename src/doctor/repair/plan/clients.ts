@@ -83,7 +83,8 @@ function planOwnCa(change: MemberChange, context: Context): boolean {
     addedCas.push(root);
   }
   if (addedCas.length === 0) return true;
-  if (presentCas.length > MAX_BUNDLE || !isReplaceable(change, file)) return false;
+  const isSystemStore = presentCas.length > MAX_BUNDLE;
+  if (isSystemStore || !isReplaceable(change, file)) return false;
   const [first] = presentCas;
   const hasClusterCa = [...Object.values(authorities), caMove?.successor].some((ca) => ca && hasCa(presentCas, ca));
   // A file with only other CAs may belong to another cluster, so the user has to agree.
@@ -177,6 +178,7 @@ export function listExpiredClients(evidence: Evidence, member: MemberEvidence, n
     const { publicKey, subject, extendedKeyUsage } = leaf.info;
     const key = nearby.find((each) => each.key?.publicKey === publicKey && !memberPaths.includes(each.path));
     if (key === undefined || extendedKeyUsage?.includes('clientAuth') === false) return [];
+    // A bystander is another etcd cluster on this host that uses the file.
     if (mayBeRevoked(leaf, evidence) || findBystander(member, file) !== undefined) return [];
     if (hostCertificates.some((each) => each.info.subject === subject && isValid(each, now))) return [];
     return findChain(leaf, trusted, hostCertificates) === undefined || isBackupCopy(file) ? [] : { file, key, leaf };
