@@ -207,6 +207,7 @@ function parseToolOutput(text: string): ParsedFormat | undefined {
   if (/^[\w@.-]{1,100}\.(?:service|slice|scope|socket|mount): /.test(text))
     return { message: text, fields: {}, program: 'systemd' };
   if (/^curl: \(\d+\)/.test(text)) return { message: text, fields: {}, program: 'curl' };
+  // "verify error:num=20:…", "error 20 at 0 depth lookup: …", or a code as in "…:error:0A000086:SSL routines…".
   if (/^(?:verify error:num=|\w*:?error:[0-9A-F]{6,8}:|error \d+ at \d+ depth lookup)|:error:[0-9A-F]{8}:/i.test(text))
     return { message: text, fields: {}, program: 'openssl' };
   return undefined;

@@ -90,6 +90,8 @@ export function describeNextStart({ launch, files, readText, programs }: LaunchS
 
   const latestFile =
     sourceFiles.toSorted((a, b) => (a.modifiedAt ?? 0) - (b.modifiedAt ?? 0)).at(-1)?.path ?? firstWord.from;
+  // The account is not known behind a wrapper, with systemd's DynamicUser=, in a container (which has `mounts`), or if
+  // its name has a variable.
   const isUserKnown =
     runsEtcdDirectly && !launch.dynamicUser && launch.mounts === undefined && !launch.user?.includes('$');
   return {
@@ -160,7 +162,8 @@ export function locatePath(path: string, launch: Pick<LaunchConfig, 'workingDire
   const absolutePath = posix.resolve('/', launch.workingDirectory ?? '', path);
   if (launch.mounts === undefined) return absolutePath;
   const onHost = toHostPath(absolutePath, launch.mounts);
-  return onHost.from === undefined ? `container:${absolutePath}` : onHost.path;
+  const isMounted = onHost.from !== undefined;
+  return isMounted ? onHost.path : `container:${absolutePath}`;
 }
 
 export interface NextStartEvidence {

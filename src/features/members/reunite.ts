@@ -90,6 +90,7 @@ export function planReunion(cluster: ClusterView, view: HostView, actions: reado
       ...peers.map(({ before }) => `ip route add ${before} dev ${device} src ${oldAddress ?? host.address}`),
     ],
     ...routes,
+    // The host dials its peers from `source`, and gets `own` as an additional address.
     source: oldAddress ?? host.address,
     ...(oldAddress !== undefined && { own: oldAddress }),
   });

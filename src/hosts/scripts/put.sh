@@ -98,6 +98,7 @@ own() {
 flush() {
   [ $# -gt 0 ] || return 0
   said=$(sync -- "$@" 2>&1) && return
+  ## The patterns match Invalid, Unrecognized and Usage in either case, from a sync that takes no file names.
   case $said in
     *nvalid* | *nrecognized* | *sage:* | *ignoring*) sync ;;
     *) printf '%s\n' "$said" >&2; full "$PWD" "the files cannot be written to the disk" ;;
@@ -111,6 +112,8 @@ plain() {
 }
 
 step 'unpacking'
+## The bundle is unpacked in /run if this account owns it, as root does. Otherwise the first argument is used, or the
+## nearest folder above it that exists.
 # In a user namespace, root's folders seem to belong to the account "nobody".
 if [ -O /run ] && [ -w /run ]; then anchor=/run; fi
 while [ ! -d "$anchor" ]; do anchor=${anchor%/*}; anchor=${anchor:-/}; done
@@ -122,6 +125,7 @@ tar -xmof - || full "$stage" 'the files could not be unpacked'
 manifest=$stage/manifest
 # Files that are on this host already are copied into the stage, where their checksums are verified, too.
 step 'copying what is there'
+## `copied` is a second possible reason for the checksum error below. It stays empty if nothing is copied.
 copied=
 while IFS=$TAB read -r kind name from; do
   [ "$kind" = copy ] || continue
@@ -280,6 +284,7 @@ step 'renaming'
 switch() {
   read -r want <"./$me.l/want"; read -r before <"./$me.l/before"
   set +f
+  ## A folder with plain files first turns them into the previous version, with the same content.
   if [ -d "./$me.o" ]; then
     mv -- "./$me.o" ".versions/$before" || fail "$PWD/.versions cannot be written to"
     mv -f -- "./$me.l/a/.current" . || fail "$PWD/.current cannot be renamed"

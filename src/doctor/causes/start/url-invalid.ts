@@ -162,7 +162,8 @@ const detectQuotedValue: Check = inPastedText(({ lines }) => {
   const hasFile = lines.some(({ raw }) => USES_FILE.test(raw));
   const quoted = lines.filter(({ raw }) => QUOTED_IN_LIST.test(raw) || (hasFile && QUOTED_IN_FILE.test(raw)));
   const refused = lines.filter(
-    ({ raw, isOwn, isProse }) => isProse !== true && isOwn === true && REFUSED_VALUE.test(raw),
+    ({ raw, isOwn: hasEtcdLogFormat, isProse }) =>
+      isProse !== true && hasEtcdLogFormat === true && REFUSED_VALUE.test(raw),
   );
   const [first] = quoted;
   if (first === undefined || refused.length === 0) return [];

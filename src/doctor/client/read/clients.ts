@@ -105,7 +105,14 @@ function locatePrometheusConfig({ executable, args }: CommandLine): string {
   return listOptionValues(args, '--config.file')[0] ?? usual;
 }
 
-/** The fields of `program` are described at `ClientProgram` in ../types.ts, and the others in row.ts and source.ts. */
+/**
+ * The fields of `program` are described at `ClientProgram` in ../types.ts, and the others in row.ts and source.ts.
+ * A row's patterns recognize:
+ * - `marker`: the program's YAML file, even with a syntax error.
+ * - `signature`: its file, even if a mistake hides the connection.
+ * - `misplaced`: the places where the program ignores TLS settings.
+ * - `output.wording`: its output in a pasted text. If several programs match, the lowest `rank` wins.
+ */
 export const CLIENTS: readonly Client[] = [
   {
     program: {

@@ -1,4 +1,7 @@
-/** The steps that install a failing client's files, edit its settings and restart it. */
+/**
+ * The steps that install a failing client's files, edit its settings and restart it. `change.member` is the client's
+ * host, described as a member so that the members' code can be reused.
+ */
 
 import { groupBy } from '../../../base/group.ts';
 import { t } from '../../../base/language.ts';
@@ -21,7 +24,9 @@ export function listProgramSteps(change: ProgramChange, files: readonly Prepared
   const { member, summary } = change;
   const host = member.name;
   const steps: Step[] = [];
-  if (summary.length > 0) {
+  // `summary` has a sentence for each change to a file.
+  const changesFiles = summary.length > 0;
+  if (changesFiles) {
     const install =
       host === CLIENT ? installOnThisComputer(change, files, cluster) : installOnHost(change, files, cluster);
     steps.push({ ...install, host, text: summary.map(({ text }) => text).join(' '), isOfProgram: true });
@@ -57,6 +62,7 @@ function installOnHost(change: ProgramChange, files: readonly Prepared[], cluste
     asRoot(member, / >| && /.test(command) ? `sh -c ${toWord(command)}` : command);
   const installs = files.map(({ target }, index) => {
     const [from, to] = [inFolder(cluster, host, workFiles[index] ?? ''), toWord(target.path)];
+    // Writing into an existing file keeps its owner and mode.
     if (target.exists) return `${runOn(target.path, 'tee', change, cluster)} <${from} >/dev/null`;
     const hasKey = keys.some(({ into }) => into === target);
     const access = hasKey ? `-o ${toWord(getServiceUser(member))} -m 600` : '-m 644';

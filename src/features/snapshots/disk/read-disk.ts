@@ -69,6 +69,7 @@ function findLogProblem(lines: readonly string[]): string | undefined {
   const line = lines.find((each) => each.startsWith(WITHOUT_LOG))?.slice(WITHOUT_LOG.length);
   if (line === undefined) return undefined;
   const { msg, error } = (parseJson(line) ?? {}) as { msg?: unknown; error?: unknown };
+  // The prefix of a text line is its time and level: "2024-05-01 10:00:00.123456 C | ".
   const reason = msg === undefined ? line.replace(/^[\d :.-]+ C \| /, '') : [msg, error].filter(Boolean).join(': ');
   return cleanLine(reason).slice(0, MAX_REASON_LENGTH);
 }

@@ -175,6 +175,7 @@ async function takeFromMember(
   const { name, sample } = source;
   const taken = await withLinks({ ...target, members: [{ name, clientUrl: source.url }] }, async ([link]) => {
     if (link === undefined) throw new WizardError('bug', t`${name} is not connected.`);
+    // The sample finds a route to the member that works, which `link.client` then uses.
     await link.sample();
     return copyWithHashes(link.client, {
       folder,

@@ -2,6 +2,10 @@
  * The shell reader takes a script as a straight list of lines. This finds constructs for which that may be wrong, such
  * as a variable that is set in a branch, or an unknown wrapper command. Each becomes a doubt, which keeps the doctor
  * from reporting a failure that the real script may not have.
+ *
+ * The script's `Outline` has its statements, and the names of its functions and aliases (`defined`). A statement has
+ * the variables that it `reads` and `writes`, and the `blocks` around it, such as loops and branches. `ANY_VARIABLE`
+ * stands for a variable with a computed name, and `ARGUMENTS` for $1, $@ and $*.
  */
 import { t } from '../../../../base/language.ts';
 import { FILE_ROLES } from '../../evidence.ts';
@@ -97,6 +101,8 @@ function checkVariables(outline: Outline, command: ShellCommand | undefined, inh
     if (name === undefined) continue;
     if (name === ANY_VARIABLE || name === ARGUMENTS)
       return [unclear(each.start, t`This line may pass settings that are only known at run time.`)];
+    // The value is certain only if the line comes earlier, the reader has applied it, and every block around it is
+    // also around the command.
     if (isLater || !each.isApplied || each.blocks.some((block) => !blocks.includes(block)))
       return [unclear(each.start, t`The doctor cannot tell how this line changes ${name} for the command.`)];
     for (const read of each.reads) relevantVariables.add(read);

@@ -207,6 +207,10 @@ ${HEALTH_DEFAULTS}  tasks:
         tasks_from: renew
 ${CHECK_OWN}`;
 
+/**
+ * Ansible keeps a loop's input in the `item` of each result. The last tasks loop over the results of earlier loops, so
+ * `item.item` and `item.item.item` are the entry of `etcd_certificates`.
+ */
 export const RENEWAL_TASKS = `---
 - name: List certificates and keys
   ansible.builtin.find:
