@@ -143,7 +143,7 @@ export interface WatchedCluster {
 /** Members that fail to reach each other log it every few seconds; older lines may be about a fault that is fixed. */
 const RECENT_MS = 40_000;
 const HANDSHAKE = /tls: |x509: |EOF|reset by peer|broken pipe|HTTPS? /;
-/** Limits the memory that a flood from many addresses can take. */
+/** At most this many are listed. Beyond it no more vague ones are stored, since a port scan can cause a flood. */
 const MAX_REJECTIONS = 50;
 
 export class RejectionLog {
@@ -197,7 +197,9 @@ function isFromMember(line: LogLine, from: MemberEvidence, { lines, at }: Eviden
   // Only the peer port checks the names in a certificate, so a line that logs them (`names`) is from that port.
   if (line.port === 'peer' || (line.port === undefined && line.names !== undefined)) return true;
   const now = at + (from.clock?.skewMs ?? 0);
+  // A member connects to itself only through its JSON gateway.
   if (from.name === line.host) return isFromGateway(line, from, now);
+  // Without a logged port, the connection counts as the other member's if that one logs failed peer handshakes.
   const isFailedHandshake = ({ host, side, port, error, at = 0, lastAt = at }: LogLine): boolean =>
     host === from.name && side === 'dialler' && port === 'peer' && lastAt > now - RECENT_MS && HANDSHAKE.test(error);
   return line.port === undefined && lines.some(isFailedHandshake);

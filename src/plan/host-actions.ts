@@ -25,6 +25,7 @@ import { describeServiceStop, planMemberStop, planMoveAside } from './stop-membe
 import type { Action, FileChange } from './types.ts';
 import { type ClusterView, type HostView, isRunning } from './view.ts';
 
+/** @param prepare adds the operation's own actions before the host's files, and reasons for a restart after them */
 export function planHostActions(cluster: ClusterView, view: HostView, prepare: OperationPlan['prepareHost']): Action[] {
   const files = planHostFiles(cluster, view);
   // A renewal changes only certificates. So does any run on a kubeadm control plane, apart from timers.
@@ -52,7 +53,7 @@ export function planHostActions(cluster: ClusterView, view: HostView, prepare: O
   ];
   const change = findVersionChange(view);
   // A plan's facts have `process.version` if the binary was replaced under the running process, as by an upgrade of the
-  // distribution.
+  // distribution. On a host that gets etcd from a release `archive`, `planHostFiles` gives the reason instead.
   const wasProgramReplaced = change !== undefined && view.process?.version !== undefined && view.archive === undefined;
   const upgradeReasons =
     view.upgradesPackage || wasProgramReplaced
@@ -71,6 +72,7 @@ export function planHostActions(cluster: ClusterView, view: HostView, prepare: O
 }
 
 export function planInstallation(view: HostView): Action[] {
+  // `optional`: Alpine's separate package etcd-utl is among the packages.
   const { manager, optional } = view.facts.package;
   const packageInfo = getEtcdPackages(manager, optional);
   if (!(view.needsPackage || view.upgradesPackage) || packageInfo === undefined) return [];
@@ -162,6 +164,7 @@ function planUser({ name, facts, layout, runtime, needsPackage }: HostView): Act
  */
 function planWalParent({ name, hasStarted, layout, runtime, facts }: HostView): Action[] {
   const { walDir } = layout;
+  // A container runs as root, and a WAL directory inside the data directory (not in `listDataFolders`) is etcd's own.
   if (hasStarted || walDir === undefined || runtime.runsImage || !listDataFolders(layout).includes(walDir)) return [];
   const folder = posix.dirname(walDir);
   const { owner, group, mode = 0 } = facts.files[folder] ?? {};
@@ -190,6 +193,7 @@ export function buildFilesAction(
     expiredKeys = [],
   }: HostFiles,
 ): Action[] {
+  // Every change has a reason, so without any the host's files are right.
   if (reasons.length === 0) return [];
   const writtenFiles = files.filter(({ change }) => change !== 'mode');
   const isSettingsFile = ({ content: { kind } }: FileChange) => kind === 'text' || kind === 'revocations';

@@ -50,7 +50,7 @@ type Fields<T> = Record<keyof T, z.ZodType>;
 const text = z.string().refine((value) => !isHostile(value));
 /** Text that is only shown and never compared, so it can be cleaned instead of rejected. */
 const displayText = z.string().transform(cleanLine);
-/** Part of a file's name or of a printed command. */
+/** Part of a file's name or of a printed command. `name` is the same without ",", "%", "/" and "~". */
 const word = z.string().regex(/^[\w*@+][\w*@+.:=,%/~-]{0,300}$/);
 const name = z.string().regex(/^[\w*@+][\w*@+.:=-]{0,253}$/);
 const password = z.string().regex(/^[\x21-\x7e]{1,300}\n?$/);
@@ -59,6 +59,7 @@ const serial = z.string().regex(/^[0-9A-F]{1,64}$/);
 const isSet = z.literal(true).optional();
 const anchor = z.enum(['client', 'peer']);
 
+/** Whether the PEM text has keys if and only if `keys` is true, and likewise certificates. */
 const hasExactKinds = (bytes: Buffer, { keys, certificates }: { keys: boolean; certificates: boolean }): boolean => {
   const found = readPkiFile(bytes);
   if (certificates) inspectCertificates(bytes.toString()); // throws for a damaged certificate
@@ -85,7 +86,7 @@ const jsonFile =
   (bytes, cluster) =>
     `${JSON.stringify(getSchema(cluster).parse(JSON.parse(bytes.toString())), null, 2)}\n`;
 
-/** A full disk may have cut a line off; the next one follows it without a break. */
+/** Drops damaged lines. A full disk may have cut a line off; the next one then follows it without a break. */
 const ndjsonFile =
   (schema: z.ZodType): Sanitizer =>
   (bytes) =>
@@ -102,8 +103,8 @@ const ndjsonFile =
       .join('');
 
 const MEMBER = 'member (?:add|remove|replace|update)';
-const command = (cluster: string, verb: string) =>
-  z.string().transform((value) => rebuildCommand(value, verb, cluster));
+const rebuiltCommand = (cluster: string, verbPattern: string) =>
+  z.string().transform((value) => rebuildCommand(value, verbPattern, cluster));
 
 export const revokedCertificates = z.array(
   z.object({
@@ -114,7 +115,6 @@ export const revokedCertificates = z.array(
     fingerprint: name.optional(),
   } satisfies Fields<RevokedCertificate>),
 );
-
 const resolved = z
   .object({
     token: name,
@@ -126,7 +126,6 @@ const resolved = z
     disks: disksSchema,
   } satisfies Fields<Resolved>)
   .partial();
-
 const getRecordSchema = (cluster: string) =>
   z.object({
     resolved: resolved.optional(),
@@ -146,7 +145,7 @@ const getRecordSchema = (cluster: string) =>
       )
       .optional(),
     unreadTrust: z.array(memberName).optional(),
-    uninstall: command(cluster, 'uninstall').optional(),
+    uninstall: rebuiltCommand(cluster, 'uninstall').optional(),
     restore: z
       .object({
         checksum: sha256,
@@ -187,7 +186,7 @@ const rotation = z.object({
 const getOperationsSchema = (cluster: string) => {
   const entry = z.object({
     kind: z.enum(['members', 'addresses', 'packages']),
-    command: command(cluster, `upgrade|${MEMBER}`),
+    command: rebuiltCommand(cluster, `upgrade|${MEMBER}`),
     begunAt: z.number(),
     members: z.array(memberName),
     decided: z.object({
@@ -233,7 +232,7 @@ const getRequestsSchema = (cluster: string) =>
         .regex(/^-----BEGIN CERTIFICATE REQUEST-----[A-Za-z0-9+/=\s]+-----END CERTIFICATE REQUEST-----\s*$/),
       publicKey: base64,
       keySha256: sha256,
-      command: command(cluster, MEMBER).optional(),
+      command: rebuiltCommand(cluster, MEMBER).optional(),
       // This command may name files of the exporting computer, and `replay` installs the certificate as well.
       resume: z
         .unknown()
@@ -295,6 +294,7 @@ const PACKED_FILES: readonly (readonly [RegExp, Sanitizer])[] = [
   ]),
   [/^notify-secret\.json$/, jsonFile(() => z.object({ to: text, secret: text.max(4096) }))],
   [/^vault-ca\.pem$/, CERTIFICATES],
+  // An empty copy stands for a file of the profile that is not packed, because it holds the CA's key.
   [/^profile-files\/(?:ca|ca-chain|vault-ca)\.pem$/, (bytes, name) => (bytes.length ? CERTIFICATES(bytes, name) : '')],
   [/^former-ca\/\w+\/(?:peer-|stolen-)?ca\.pem$/, CERTIFICATES],
   [/^peer-ca\.pem$/, CERTIFICATES],

@@ -45,7 +45,10 @@ const IMPLIED_BY_SYMPTOM: Readonly<Partial<Record<RuleMatch['id'], readonly Stat
 /** Causes about certificates. */
 const TLS_FAMILIES: readonly Family[] = ['name', 'trust', 'dates', 'usage'];
 
-/** URLs that a client was given, or that it names in its answer. */
+/**
+ * URLs that a client was given, or that it names in its output. The first group is the URL after words such as
+ * "--endpoints=", "--etcd-servers=" or wget's timestamp; the second is the one in "URL is healthy".
+ */
 const DIALLED_URL =
   /(?:\bendpoints?["']?[=: [(]{1,4}["']?|ETCDCTL_ENDPOINTS=["']?|\betcd-servers[= ]|\/registry \[Request to server |list of machines from |^--\d{4}-\d\d-\d\d [\d:]{8}-- +)(https?:\/\/[^\s,"')\]]{1,260})|(https?:\/\/[^\s,"']{1,260}) is (?:un)?healthy/g;
 const SERVES_TLS = /serving client (?:requests|traffic) securely/;
@@ -57,6 +60,7 @@ const SERVED_URL_SETTINGS = ['listen', 'advertise'].map(
   (kind) => new RegExp(`\\b(?:ETCD_)?${kind}[-_]client[-_]urls["']?[=: ]+["']?(https?:[^\\s"']{1,1000})`, 'i'),
 );
 const CERTIFICATE_SETTING = /(?:\bETCD_|--|^\s*)cert[-_]file["']?[=: ]+["']?([^\s"']{1,300})/i;
+/** client-cert-auth unless it is false, or trusted-ca-file, which also makes etcd require a certificate. */
 const REQUIRES_CERTIFICATE =
   /(?:\bETCD_|--|^\s*)(?:client[-_]cert[-_]auth(?!["']?[=: ]+["']?false)|trusted[-_]ca[-_]file)\b/i;
 
@@ -140,7 +144,8 @@ function readCommandFacts({ lines, program }: Evidence): ConnectionFacts {
   const { isReachedWithCa, lacksCertificate } = readTypedCommands(lines);
   const isCertificateGiven = hasCertificate(lines);
   const isTool = findProgram(program)?.isTool === true;
-  // Undefined: unknown. Only a command-line tool shows in its command whether it has a CA.
+  // Undefined: unknown. Only a command-line tool shows in its command whether it has a CA. With `isReachedWithCa`, the
+  // last entry below decides instead.
   const isCaGiven = isReachedWithCa || !isTool ? undefined : hasCa(lines);
   return {
     ...((isCertificateGiven || lacksCertificate) && {
@@ -159,6 +164,7 @@ function readCommandFacts({ lines, program }: Evidence): ConnectionFacts {
  */
 function readSettingFacts({ clientSettings, program }: Evidence): ConnectionFacts {
   if (clientSettings === undefined || program === undefined) return {};
+  // `ignored` has, by role such as "ca", the name of a setting that is in the wrong part of the configuration.
   const { urls, ca, certificate, verifies, ignored } = clientSettings;
   const { name } = program;
   const describe = (role: string, missing: string): string =>

@@ -21,6 +21,9 @@ const KEY = /^([a-z][\w-]*):(?:\s|$)/i;
 const ETCD_ONLY_KEY =
   /^(?:(?:listen|(?:initial-)?advertise)-[a-z]+-urls|initial-cluster|(?:client|peer)-transport-security)$/;
 
+/** Whether etcd reads this top-level key. A pasted text does not show its version, so none is given. */
+const isTopLevelKey = (key: string): boolean => isConfigKey([key], undefined);
+
 const getIndent = (row: string): number => row.search(/\S/);
 const isContent = (row: string): boolean => !/^\s*(?:#|$)/.test(row);
 
@@ -35,7 +38,7 @@ const isNested = (before: readonly string[], indent: number): boolean =>
 const isHeading = (rows: readonly string[], index: number): boolean => {
   const [, key] = /^\s*([\w-]+):\s*$/.exec(rows[index] ?? '') ?? [];
   const next = rows.slice(index + 1).find(isContent) ?? '';
-  return key !== undefined && !isConfigKey([key], undefined) && getIndent(next) === getIndent(rows[index] ?? '');
+  return key !== undefined && !isTopLevelKey(key) && getIndent(next) === getIndent(rows[index] ?? '');
 };
 
 /**
@@ -57,7 +60,7 @@ export function listConfigFiles(rows: readonly string[]): string[] {
     const block = rows.slice(start, end);
     const keys = block.flatMap((row) => (getIndent(row) === indent ? (KEY.exec(row.trim())?.[1] ?? []) : []));
     const isEtcdConfig =
-      keys.filter((key) => isConfigKey([key], undefined)).length > 1 && keys.some((key) => ETCD_ONLY_KEY.test(key));
+      keys.filter((key) => isTopLevelKey(key)).length > 1 && keys.some((key) => ETCD_ONLY_KEY.test(key));
     if (!isEtcdConfig || isNested(rows.slice(0, start), indent)) continue;
     files.push('\n'.repeat(start) + block.map((row) => row.slice(indent)).join('\n'));
     start = end - 1;
@@ -69,7 +72,10 @@ export function listConfigFiles(rows: readonly string[]): string[] {
 const ROW_PREFIX =
   /^(?:\s|[>*`]|-\s|[$#]\s|(?:\S{0,80}[@:]\S{0,80})[$#]\s|Exec(?:Start|StartPre)=[@:+!|-]*|Environment=|export\s)*/;
 const VARIABLE = /^["']?(?<name>ETCD_[A-Z0-9_]{2,80})\s*(?:=|: )\s*(?<value>"[^"]*"|'[^']*'|[^\s"']*)/;
-/** systemctl status and ps show a process without its environment, which may have any setting. */
+/**
+ * A row of systemctl status ("└─812 etcd …") or ps ("etcd  812 …"). They show a process without its environment, which
+ * may have any setting.
+ */
 const PROCESS = /^(?:[└├]─|\S+ +)\d+ /;
 /** Flags that configure a member; a command that only mentions etcd has none of them. */
 const MEMBER_FLAG = /^--?(?:name|data-dir|(?:initial|listen|advertise)-[a-z-]+|[a-z-]*(?:cert|key|ca)-file)\b/;
@@ -102,6 +108,7 @@ function joinRows(rows: readonly string[]): string[] {
 
 /** Whether a row was cut off, by an ellipsis or in the middle of a flag. The lost part may contain any setting. */
 export const isCut = (row: string): boolean =>
+  // The fallback "-" is the start of no flag's name, whereas '' would be the start of all.
   /(?:…|\.{3}|»)["'`\s]*$/.test(row) || isFlagStart(/\s--([a-z-]+)\s*$/.exec(row)?.[1] ?? '-');
 
 /** Replaces command substitutions and template expressions with one word, because they contain spaces. */
@@ -174,6 +181,7 @@ export function readPastedMembers(rows: readonly string[], manager: Manager | un
     const [clientUrl, peerUrl] = [get('advertise-client-urls'), get('initial-advertise-peer-urls')];
     // etcd 2 had this flag, and other rules for URLs.
     if (get('ca-file') !== undefined) return [];
+    // With --config-file, etcd ignores its flags and variables, so a command without that file shows nothing.
     const isConfigFileUnseen = configFile !== undefined && text === undefined;
     if (isConfigFileUnseen) return [];
     // A single setting does not describe a member.

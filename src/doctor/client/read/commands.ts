@@ -46,6 +46,8 @@ export interface Program {
 export const MENTION = /^(?:echo|printf|which|type|hash|test|command -v|\[\[?) /;
 
 const NO_SWITCHES = /^$/;
+/** The most variables with flags that are read together. */
+const MAX_FLAG_LISTS = 50;
 
 /** Whether the command runs through sudo without -E, which drops the caller's variables. */
 const dropsVariables = (wrappers: Word[]): boolean =>
@@ -66,9 +68,10 @@ function findUnknownFlags(words: Word[]): Word | undefined {
 /** Adds flags after the program's name, or before the flag by which the program was recognized. */
 function addFlags(command: ShellCommand, program: Program, anchor: Word, settings: SettingPair[]): Splice[] {
   const isFlag = anchor.text.startsWith('-');
-  // curl and wget, which have no prefix, get a space: curl does not accept `=`.
+  // curl and wget, the programs without a `prefix` for variables, get a space: curl does not accept `=`.
   const separator = isFlag || program.prefix !== undefined ? '=' : ' ';
   const flags = settings.flatMap(([key, value]) => {
+    // On a command line, `write` quotes the value. An item of a YAML list (`isItem`) can only be quoted as a whole.
     if (!anchor.isItem) return key + separator + anchor.write(value);
     return separator === '=' ? `${key}=${value}` : [key, value];
   });
@@ -101,12 +104,14 @@ function toSection(source: Source, command: ShellCommand, program: Program): Sec
   }
   // Flags are often spread over several variables, so all such lists are read together. Only the flag that
   // identifies the program is not taken from the other lists.
-  const flagLists = isFlag && isFlagList(command) ? readCommands(source).commands.filter(isFlagList).slice(0, 50) : [];
+  const flagLists =
+    isFlag && isFlagList(command) ? readCommands(source).commands.filter(isFlagList).slice(0, MAX_FLAG_LISTS) : [];
   const unknown = findUnknownFlags(words);
   // The TLS settings may be in a file that the script sources and that the doctor has not read.
   const unreadFile = program.prefix && !isEnvironmentDropped ? command.sourced : undefined;
   const section: Section = {
     start: anchor.start,
+    // `elsewhere` is a part that may hold the TLS settings, but cannot be read here.
     elsewhere: unknown ? { ...unknown, key: '', name: unknown.text, values: [] } : unreadFile,
     style: 'flag',
     fields: [
@@ -120,6 +125,7 @@ function toSection(source: Source, command: ShellCommand, program: Program): Sec
     container: command.container,
     launch: command,
     words,
+    // 'additions' is what the doctor is left in doubt about: the program may get more settings.
     notes: unknown
       ? [unclear(unknown.start, t`${unknown.text} has a value that is only known at run time.`, 'additions')]
       : [],
@@ -165,6 +171,7 @@ function addVariables(source: Source, beside: Field, settings: SettingPair[]): S
       start: beside.start,
       end: beside.start,
       text,
+      // The part that the user is shown with the edit: the name of the existing variable.
       context: { start: beside.start, end: beside.start + beside.key.length },
     },
   ];
@@ -196,6 +203,7 @@ export const variables =
     const last = fields.at(-1);
     const isInContainer =
       /^[ \t]+environment:/m.test(source.text) || commands.some((each) => usesContainer(each.words));
+    // The container's definition was not read, so none of its mounts are known.
     const container = isInContainer ? { mounts: [] } : undefined;
     const add = (beside: Field) => (settings: SettingPair[]) => addVariables(source, beside, settings);
     // Without a NAME=value anywhere, the variables may be the keys of a YAML map.

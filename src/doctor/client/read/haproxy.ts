@@ -27,7 +27,8 @@ function readServerOptions(line: ConfigDirective, bases: Record<string, string |
     const field = { key, name: key, start: word.start, end: word.end, values: [word] };
     // A server line starts with a name and an address.
     if (index < (line.key === 'server' ? 2 : 0)) return [];
-    // `ssl` and `no-ssl` become the field `scheme`, with the value https or http.
+    // `ssl` and `no-ssl` become the field `scheme`, with the value https or http. The last argument has the words
+    // with which an edit writes http and https.
     if (/^(?:no-)?ssl$/.test(key)) return toSchemeField(field, word, key === 'ssl', ['no-ssl', 'ssl']);
     if (key === 'check-ssl') return field;
     if (next === undefined || !/^(?:ca-file|crt|verify|verifyhost|sni|check-sni|alpn|proto|port)$/.test(key)) return [];
@@ -59,6 +60,7 @@ function formatOption([key, value]: SettingPair): string {
  * @param path that of the health check, if there is one
  */
 function guessHaproxyApi(options: Field[], path: string | undefined): Partial<Rules> {
+  // The paths of the JSON gateway, below /v3, need a POST, whereas the test sends a GET.
   if (path !== undefined) return path.startsWith('/v3') ? {} : { path };
   return findText({ fields: options }, ['proto', 'alpn']) === 'h2' ? { api: 'grpc' } : {};
 }
@@ -102,8 +104,10 @@ function readHaproxyServer(
     fields: [
       ...options,
       ...checkScheme,
+      // The field `server` holds the address, without HAProxy's prefix for its family.
       { ...server, end: address.end, values: [{ ...address, text: address.text.replace(/^ipv[46]@/, '') }] },
     ],
+    // New options go after the address. `context` is the part of the line that the user is shown with the edit.
     add: (settings) => [
       { start: address.end, end: address.end, text: ` ${settings.map(formatOption).join(' ')}`, context: address },
     ],
@@ -130,6 +134,7 @@ export const haproxyConfig: Format = (source) => {
   const verifies = findGlobal('ssl-server-verify') !== 'none';
   const bindsTls = (lines: ConfigDirective[]) =>
     lines.some((line) => line.key === 'bind' && getArguments(line).includes('ssl'));
+  // The names in the use_backend and default_backend lines of the sections that accept TLS.
   const backendsBehindTls = new Set(
     proxies
       .flatMap(({ lines }) => (bindsTls(lines) ? lines.filter(({ key }) => key.endsWith('_backend')) : []))
@@ -138,6 +143,7 @@ export const haproxyConfig: Format = (source) => {
   let defaults: ConfigDirective[] = [];
   return proxies.flatMap(({ head, lines: ownLines }) => {
     if (head?.key === 'defaults') defaults = ownLines.slice(0, MAX_DEFAULTS_LINES);
+    // Only these sections have servers. Lines before the first keyword (no `head`) may be an excerpt of one.
     if (head !== undefined && !/^(?:backend|listen)$/.test(head.key)) return [];
     const [name] = getArguments(head);
     const lines = [...defaults, ...ownLines];

@@ -78,11 +78,13 @@ export class HostScripts {
 
   async findIds(user: string): Promise<ClientAccount['ids']> {
     const records = await this.run(CLIENT_ACCOUNT_SCRIPT, { args: [user], privileged: false });
+    // The record has the user ID, the group ID, all group IDs with commas between them, and the group's name.
     const [uid, gid = '', groups = '', group = ''] = records.find(({ key }) => key === 'account')?.fields ?? [];
     const isGroupShared = records.some(({ key }) => key === 'group-member');
     return uid === undefined ? undefined : { uid, gid, groups, group, isGroupShared };
   }
 
+  /** @param name `hostname`, `hostname -s`, `hostname -f`, `~USER`, `docker containers` or `docker user IMAGE` */
   async findValue(name: string): Promise<string | undefined> {
     const records = name.startsWith('docker ')
       ? await this.run(CLIENT_DOCKER_SCRIPT, { args: [name.slice('docker '.length)] })
@@ -91,6 +93,7 @@ export class HostScripts {
   }
 
   async inspectFiles(questions: readonly HostQuestion[]): Promise<FileReport> {
+    // BOOT is the short loader that reads the script from standard input.
     const input = scriptThenInput(DOCTOR_FILES_SCRIPT, encodeQuestions(questions));
     return new FileReport(await this.run(BOOT, { input }));
   }
@@ -152,13 +155,15 @@ export async function openRemoteHost(transport: Transport, signal: AbortSignal, 
     hasRoot: scripts.options.privileged === true && transport.privilege !== 'none',
     workingFolder,
     now: () => Date.now() + skewMs,
-    // The root form of an empty command is just its prefix, such as "sudo ".
+    // The login needs no prefix to change its own files. The root form of an empty command is just its prefix, such as
+    // "sudo ".
     getSudo: (owner) => (transport.label.startsWith(`${owner}@`) ? '' : (toRootCommands(transport, [''])[0] ?? '')),
     findUse: (config, path) => scripts.findUse(config, path),
     findLaunch: (path) => scripts.findLaunch(path),
     async findOwner(path) {
       const { stdout } = await transport.exec(OWNER_SCRIPT, { ...scripts.options, args: [path] });
       const [mode = '', uid, name] = stdout.toString().trim().split(' ');
+      // stat prints UNKNOWN for an owner without an account on the host.
       return { owner: name === 'UNKNOWN' ? uid : name, mode: Number.parseInt(mode, 8) };
     },
     findValue: (name) => scripts.findValue(name),
@@ -195,6 +200,7 @@ export async function openRemoteHost(transport: Transport, signal: AbortSignal, 
       return { socket, readFailure: () => ended };
     },
   };
+  // The script prints either `config` with the text, or `refused` with the path and a reason such as "missing".
   const config = find('config');
   return {
     host,

@@ -28,6 +28,7 @@ import { formatContainerAddress } from './service-commands.ts';
 import { asRoot, toWord } from './shell.ts';
 import type { Task } from './task.ts';
 
+/** curl with a limit of 5 seconds. A later -m on the same command line overrides that. */
 const CURL = 'curl -fsS -m 5 --noproxy "*"';
 
 /** etcd denies a read only after its quorum has confirmed it, so this answer is a sign of health. */
@@ -56,6 +57,7 @@ function listClients(change: MemberChange, cluster: Cluster): Client[] {
   const hasTls = ports.includes('client');
   const url = (member.clientUrl ?? '').replace(/^http:/, hasTls ? 'https:' : 'http:');
   const clients: Client[] = [];
+  // '' if no options are needed; undefined if the host lacks the files for them.
   const tlsOptions = hasTls ? findHostOptions(change, cluster) : '';
   if (tlsOptions !== undefined && (hasTls || url.startsWith('http:'))) {
     const base = { host: member.name, url: chooseUrl(change, url) };
@@ -78,6 +80,7 @@ function listClients(change: MemberChange, cluster: Cluster): Client[] {
       });
   }
   const { ca, certificate, key } = cluster.evidence.client ?? {};
+  // `awaitsCertificate`: the member's new certificate is deferred, and its old one may lack the name dialed here.
   if (ca !== undefined && !change.awaitsCertificate)
     clients.push({ host: CLIENT, url, tool: 'etcdctl', command: `etcdctl${formatOptions(ca, certificate, key)}` });
   return clients;
@@ -191,20 +194,21 @@ export const retry = (check: string, seconds: number): string =>
 /**
  * A command that succeeds if the member is healthy. A learner fails etcd's health check, so it only has to follow a
  * leader.
- * @param learner undefined if the member list is not known, in which case either result counts
+ * @param knownAsLearner undefined if the member list is not known, in which case either result counts
  */
-function formatHealthCheck({ tool, command, url }: Client, learner: boolean | undefined): string {
+function formatHealthCheck({ tool, command, url }: Client, knownAsLearner: boolean | undefined): string {
   const isCurl = tool === 'curl';
   const ask = (path: string, request: string) =>
     `${command} ${isCurl ? toWord(`${url}${path}`) : `--endpoints ${toWord(url)} ${request}`}`;
   const request = ask('/health', 'endpoint health');
   // Without an etcd user, etcdctl fails with a denial, which counts as healthy. The second run prints any other error.
   const health = isCurl ? request : `{ ${request} 2>&1 | grep -qE "is healthy|${DENIAL}" || ${request}; }`;
-  if (learner === false) return health;
+  if (knownAsLearner === false) return health;
   const status = ask('/metrics', 'endpoint status -w json');
-  if (learner && isCurl) return `${status} | grep -q "^etcd_server_has_leader 1"`;
+  if (knownAsLearner && isCurl) return `${status} | grep -q "^etcd_server_has_leader 1"`;
   // Newer releases deny the status, too. A learner answers at all only after it has joined.
-  if (learner) return `${status} 2>&1 | grep -qE "leader.:[1-9]|${DENIAL}"`;
+  if (knownAsLearner) return `${status} 2>&1 | grep -qE "leader.:[1-9]|${DENIAL}"`;
+  // The role is unknown, so a member that fails the health check also passes if it is a learner with a leader.
   const isFollowingLearner = isCurl
     ? 'grep -cE "^etcd_server_(has_leader|is_learner) 1" | grep -qx 2'
     : 'grep "isLearner.:true" | grep -q "leader.:[1-9]"';
@@ -224,7 +228,8 @@ export function askAsClient(change: MemberChange, cluster: Cluster): string | un
 export function formatUserCommand(change: MemberChange, cluster: Cluster): string | undefined {
   const { member, ports } = change;
   const { etcdctl, curl } = member.resources?.tools ?? {};
-  const options = ports.includes('client') ? findHostOptions(change, cluster, true) : undefined;
+  const isForUser = true;
+  const options = ports.includes('client') ? findHostOptions(change, cluster, isForUser) : undefined;
   const url = chooseUrl(change, member.clientUrl ?? '');
   if (options === undefined || !url.startsWith('https:')) return undefined;
   const route = formatCurlRoute(change, url);
@@ -261,6 +266,7 @@ export function waitUntilHealthy(change: MemberChange, seconds: number, cluster:
   const client = findMetricsClient(change) ?? listClients(change, cluster)[0];
   if (client === undefined) return undefined;
   const check = formatHealthCheck(client, isLearner(cluster.evidence, member));
+  // If the task is for this computer, a run does its `operations` in place of its `commands`.
   const operations = [{ kind: 'wait' as const, member: member.name, url: client.url, seconds }];
   return { host: client.host, commands: [retry(check, seconds)], operations };
 }
@@ -274,8 +280,9 @@ export function listStateRequests(change: MemberChange, cluster: Cluster) {
       tool === 'curl'
         ? `${command} -m 2 ${toWord(`${url}/v3/${path}`)} -d {}`
         : `${command} --dial-timeout 2s --command-timeout 2s --endpoints ${toWord(url)} ${request} -w json`;
+    const knownAsLearner = false;
     return {
-      health: formatHealthCheck(client, false),
+      health: formatHealthCheck(client, knownAsLearner),
       status: ask('maintenance/status', 'endpoint status'),
       members: ask('cluster/member/list', 'member list'),
     };
