@@ -40,7 +40,7 @@ export function buildShortAnswer(input: ReportInput): ReportSection[] {
   // NOT_SHOWN is a placeholder finding that names no cause.
   const [first, second] = findings.filter(({ id }) => id !== NOT_SHOWN);
   if (first !== undefined && first.certainty !== 'possible') return answerCause(first, input);
-  // A program's own advice outranks a guess.
+  // An unrecognized message that suggests its own fix (`advice`) outranks a cause that is only possible.
   if (first !== undefined && unknown.advice === undefined)
     return second === undefined ? answerCause(first, input) : answerCandidates(input);
   return findings.length + unknown.lines.length > 0 ? answerUnknown(input) : answerNothingFound(input);
@@ -108,6 +108,7 @@ function answerCause(finding: Finding, input: ReportInput): ReportSection[] {
     hasFatalFact: !needsConfirmation && fatalLine?.host !== undefined && finding.hosts.includes(fatalLine.host),
     otherFindings: findings.filter((each) => each !== finding && each.certainty !== 'possible' && !each.under),
   };
+  // The parts are shown in the order of these keys. An empty one only holds the place of a longer form.
   const shortestParts = {
     title: [reportTitle(finding)],
     source: source === undefined ? [] : reportSource(source),
@@ -125,6 +126,7 @@ function answerCause(finding: Finding, input: ReportInput): ReportSection[] {
     others: [],
     more: reportFooter(fixForms.least.rest, parts),
   };
+  // "Needs" and "wishes" replace parts while the answer fits. Needs are tried first, and may take a few more words.
   const needs = [hasWorkingCommand && { working: reportWorkingCommand(input) }, ...listCauseNeeds(input, parts)];
   return fitSections<keyof typeof shortestParts>(input, shortestParts, listCauseWishes(finding, input, parts), needs);
 }

@@ -38,6 +38,7 @@ export function planSteps(profile: Profile, rootMount?: string): PrepareStep[] {
       why: t`Each mount has its own CA, but all members of a cluster must trust the same one.`,
       next: [t`Remove {host} from ca.vault.mount. You can still use it in roles.`],
     });
+  // Without a host, `fillMount` only drops trailing slashes.
   const mount = fillMount(settings.mount);
   const root = fillMount(rootMount ?? deriveRootMount(mount));
   if (!root.split('/').every((part) => API_NAME.test(part)))
@@ -62,7 +63,10 @@ export function planSteps(profile: Profile, rootMount?: string): PrepareStep[] {
 const deriveRootMount = (mount: string): string =>
   /intermediate/.test(mount) ? mount.replace('intermediate', 'root') : `${mount}-root`;
 
-/** The root is valid twice as long as the intermediate. */
+/**
+ * The root is valid twice as long as the intermediate. A step's `readRequests` read what Vault has now, its
+ * `createRequests` create it, and `rights` are what the token needs for that.
+ */
 function createCaSteps(profile: Profile, mount: string, root: string): PrepareStep[] {
   const days = getCaDays(profile);
   const key = KEYS[profile.certificates.keyAlgorithm];
@@ -115,6 +119,7 @@ function createCaSteps(profile: Profile, mount: string, root: string): PrepareSt
       ],
       readRequests: { issuers: list(`${mount}/issuers`), ca: get(`${mount}/cert/ca`) },
       createRequests: [
+        // perform.ts adds the CSR to the second request, and the signed certificate to the third.
         { method: 'POST', path: `${mount}/intermediate/generate/internal`, body: generateBody },
         {
           method: 'POST',
@@ -124,6 +129,7 @@ function createCaSteps(profile: Profile, mount: string, root: string): PrepareSt
         { method: 'POST', path: `${mount}/intermediate/set-signed`, body: {} },
       ],
       rights: [
+        // An interrupted run may have left the key behind. The next one then finds it, and uses `generate/existing`.
         { path: `${mount}/keys`, capabilities: ['list'] },
         update(`${mount}/intermediate/generate/internal`),
         update(`${mount}/intermediate/generate/existing`),
@@ -162,6 +168,7 @@ function createRoleSteps(profile: Profile): PrepareStep[] {
         why: t`Use only letters, digits, "_", "." and "-", and start and end with a letter or digit.`,
         next: [t`Remove {host} from ca.vault.roles.${first.role}, or rename ${getSubject(first)}.`],
       });
+    // The role allows the members' names (`host`), the common names and the DNS names. A client has no `host`.
     const names = unique(leaves.flatMap((leaf) => [leaf.host ?? leaf.commonName, leaf.commonName, ...leaf.dnsNames]));
     const domains = names.filter((name) => name !== 'localhost');
     const isServer = leaves.some((leaf) => leaf.role !== 'client');

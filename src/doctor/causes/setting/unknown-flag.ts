@@ -40,6 +40,7 @@ const detectFlagOfOtherRelease: Check = inPastedText((evidence) => {
   return members.flatMap(({ name, settings }) =>
     settings.flatMap(({ flag, kind }): Observation | [] => {
       const advice = isKnownFlag(flag, release) ? undefined : explainFlag(flag, release);
+      // `kind` is how the setting is given. Only a flag stops etcd: unknown variables and configuration keys do not.
       if (kind !== 'flag' || advice === undefined) return [];
       return {
         title: t`etcd ${release} does not support the flag --{flag}`,
@@ -139,8 +140,8 @@ const detectRefusedFlag: Check = ({ lines }) =>
  * must have been started without it.
  */
 const detectUnknownFlag = checkUnknownSettings(
-  (member, name, from) =>
-    name.startsWith('-') && !isYaml(member, from) && (member.process === undefined || member.notRunning !== undefined),
+  (member, name, place) =>
+    name.startsWith('-') && !isYaml(member, place) && (member.process === undefined || member.notRunning !== undefined),
   (named) => t`the flag ${named} does not exist in this etcd`,
 );
 
@@ -151,18 +152,21 @@ export const unknownFlag: Cause = {
   explanation: t`The flag is misspelled, or this version does not support it. Settings written for 3.4 can prevent 3.5 from starting (--debug, --log-package-levels, --logger=capnslog), and settings for 3.5 can do the same to 3.6 (--enable-v2, --proxy, --experimental-…).`,
   patterns: [
     {
+      // The unit's next line has become an argument: 'Restart=always' is not a valid flag.
       match: /'[A-Z]\w+=[^']{0,200}' is not a valid flag/,
       certainty: 'proved',
       instructions: COMMAND_STEPS['one backslash too many'],
       commands: [({ settings }) => settings],
     },
     {
+      // A backslash that was meant to continue the line has become an argument.
       match: /'\\+' is not a valid flag|ExecStart=\S*etcd \\+ \(code=/,
       certainty: 'proved',
       instructions: COMMAND_STEPS['two backslashes'],
       commands: [({ settings }) => settings],
     },
     {
+      // With "Incorrect Usage" in front, the error is etcdctl's.
       match: /(?<!Incorrect Usage: )flag provided but not defined: -+(?<flag>[\w-]{1,80})/,
       certainty: 'proved',
       summary: t`etcd on HOST does not support the flag $1.`,
@@ -202,6 +206,7 @@ export const unknownFlag: Cause = {
   instructions: t`Remove or correct {flag}; "etcd --help" lists this version’s flags. An unknown word is often the rest of a value that contains a space, or it starts with a long dash (–) that a web page or text editor substituted for two hyphens.`,
   commands: ['etcd --version', 'etcd --help 2>&1 | grep -- FLAG', ({ settings }) => settings],
   fixedBy: 'replay',
+  // `--fix` moves aside the systemd drop-ins that have such a line.
   unitDirectives: /^ExecStart$/,
   remedies: SETTING_REMEDIES,
 };

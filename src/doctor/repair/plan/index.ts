@@ -35,6 +35,7 @@ export function addFixSteps(diagnosis: Diagnosis, evidence: Evidence): Diagnosis
   const isCrash = ({ id, under }: Finding) =>
     id === 'member-down' && under === undefined && evidence.members.some(hasCrashed);
   let { findings } = diagnosis;
+  // Why the repair has no steps, or leaves a fault as it is (one of its `obstacles`).
   let reason: string | undefined;
   if (findings.some((each) => isProvedOrLikely(each) && (isRepairable(each.id) || isCrash(each)))) {
     try {
@@ -98,6 +99,7 @@ function explainUnplanned(finding: Finding, { members }: Evidence): string {
 function explainNoSteps(finding: Finding, reason: string): Finding {
   const { id, fix } = finding;
   const noSteps = isRepairable(id) ? reason : NOT_REPAIRED[id];
+  // A finding with `partOf` is fixed by the steps of another one.
   if (noSteps === undefined || !isProvedOrLikely(finding) || fix.steps !== undefined || fix.partOf !== undefined)
     return finding;
   // `blameOwnFiles` or `attachRefusal` has already given this finding its reason.
@@ -165,6 +167,7 @@ function listRepaired({ id }: Finding, { changes }: Repair): string[] {
 /** @param first the finding that gets the steps; the others refer to it */
 function attach(finding: Finding, first: Finding, repair: Repair, steps: FixStep[]): Finding {
   const { words, isClientSound } = repair;
+  // Of the catalog's fix only `by` is kept, which names the kind of automatic fix.
   const { by } = finding.fix;
   const blamesClient = finding.hosts.includes(CLIENT);
   // A client that rejects every member gets the blame at first. If its files are sound, the finding is about the

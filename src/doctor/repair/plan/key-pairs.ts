@@ -52,10 +52,12 @@ export function planKeyPairs(change: MemberChange, context: Context): void {
   // Ports that use the same two files are planned together.
   const getGroupKey = (port: Port): string => {
     const certificate = files[ROLES[port].certificate];
-    // Another cluster's certificate is not replaced, so each port decides by itself whether it can keep it.
+    // A certificate that another cluster on the host (a "bystander") uses is not replaced, so each port decides by
+    // itself whether it can keep it.
     if (certificate === undefined || findBystander(change.member, certificate) !== undefined) return port;
     return `${certificate.path}\n${files[ROLES[port].key]?.path}`;
   };
+  // `planMisplacedPair` returns true if the configured files only have to be copied from another folder.
   for (const ports of groupBy(change.ports, getGroupKey).values())
     if (!planMisplacedPair(change, ports, context)) planPair(change, ports, context);
 }
@@ -67,7 +69,8 @@ function findPairOnHost(change: MemberChange, port: Port, context: Context): voi
   const [certificate, key] = [files[roles.certificate], files[roles.key]];
   if (isPair(certificate, key)) return;
   change.faults.add('file');
-  // With half a pair, etcd runs only until it has joined its cluster.
+  // With half a pair, etcd runs only until it has joined its cluster. `isCutOff`: the member cannot reach its peers
+  // until it is started again.
   if ((certificate === undefined) !== (key === undefined)) change.isCutOff = true;
 
   const hostFiles = listHostFiles(member);
@@ -105,6 +108,7 @@ function planPair(change: MemberChange, ports: Port[], context: Context): void {
   const roles = ROLES[ports[0] ?? 'client'];
   const [file, key] = [files[roles.certificate], files[roles.key]];
   const inFile = readCertificates(file, member.name);
+  // The member's certificate may be marked as a CA, as self-signed ones often are. It is then recognized by its key.
   const leaf =
     inFile.find(({ info }) => !info.isCa) ?? inFile.find(({ info }) => info.publicKey === key?.key?.publicKey);
   if (leaf === undefined) {
@@ -129,6 +133,7 @@ function planPair(change: MemberChange, ports: Port[], context: Context): void {
     return;
   }
 
+  // The certificate itself is sound. Its file must also begin with it, and have all of its intermediate CAs.
   const isComplete = inFile[0] === leaf && chain.every((each) => inFile.includes(each));
   for (const port of ports) change.presents[port] = isComplete ? inFile : [leaf, ...chain];
   if (isComplete) return;
@@ -269,7 +274,8 @@ function install(
   const { certificate, key } = ROLES[ports[0] ?? 'client'];
   const old = files[certificate];
   // If the key gets a new path, so does the certificate. A running etcd would otherwise load the new certificate with
-  // the old key, and a later renewal of the old pair would split it.
+  // the old key, and a later renewal of the old pair would split it. `needsCopy`: etcd cannot read the key, and gets a
+  // copy of its own, because granting access would affect another program.
   const hasOtherKey = files[key]?.path !== member.files[key]?.path;
   const isKeyMoving =
     (hasOtherKey && (member.process !== undefined || !files[key]?.exists)) || needsCopy(member, files[key]);
@@ -282,6 +288,7 @@ function install(
     throw new NoStepsError(t`A new CA needs a new certificate in ${old?.path ?? ''}, which cannot be replaced safely.`);
   const target = isReplaced ? old : chooseNewFile(member, certificate, context);
   for (const role of roles) assignFile(change, role, target);
+  // A new path takes effect only at a restart. Until then, a member that has loaded the faulty file is cut off.
   if (!isReplaced && ports.includes('peer')) markCutOff(change, member.files['peer-cert']);
   // The old certificate stays in place for another cluster, and the member presents it until its restart. If
   // the peers reject it, new connections with them fail until then, which the order of restarts must allow for.
