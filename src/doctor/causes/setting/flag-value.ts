@@ -275,7 +275,7 @@ export const flagValue: Cause = {
         'initial cluster unset and no discovery URL',
         /tracing (?:sampling|config)/,
         'unknown key "',
-        /max-(?:wals|snapshots)/,
+        /max-(?:wals|snapshots) must/,
         /strconv\.Parse\w{2,6}: parsing(?!.{0,200}expecting ID)/,
         /cannot bind both --(?:client-listen|listen-client)-urls/,
         /unknown log (?:format|level)/,
