@@ -146,7 +146,7 @@ const consumer = z.union(
     }),
   ],
   {
-    error: t`one of etcdctl, kubeadm, k3s, prometheus, or { kind, hosts }`,
+    error: t`one of etcdctl, kubeadm, k3s, patroni, prometheus, or { kind, hosts }`,
   },
 );
 

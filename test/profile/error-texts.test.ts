@@ -6,6 +6,7 @@ import { asWizardError } from '../../src/base/errors.ts';
 import { quote } from '../../src/base/quote.ts';
 import { formatLine, formatValue, HIDDEN_VALUE } from '../../src/profile/format-value.ts';
 import { readProfile } from '../../src/profile/read.ts';
+import { consumerKind } from '../../src/profile/schema.ts';
 import { ProfileStore } from '../../src/profile/store.ts';
 import { createFolder } from '../create-folder.ts';
 
@@ -97,4 +98,9 @@ it('refuses a file whose first byte is no text', () => {
 it('says why aliases cannot be resolved', () => {
   const text = `a: &a [1]\nb: &b [${'*a,'.repeat(20)}]\nc: [${'*b,'.repeat(20)}]`;
   expect(read(text).why).toContain('The aliases (*name) expand too much');
+});
+
+it('lists every valid consumer for an unknown one', () => {
+  const { why } = read(`${LAB}consumers: [nomad]\n`);
+  for (const kind of consumerKind.options) expect(why).toContain(kind);
 });
