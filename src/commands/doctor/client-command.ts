@@ -80,6 +80,7 @@ function findFixableTest({ diagnosis: { findings, client }, tests }: ClientInspe
   // In a finding's hosts, '' stands for the client's side.
   const isClientFault = findings[0]?.hosts.includes('');
   if (test?.cluster === undefined || !(hasFileFault || needsFilesForLocalMember) || !isClientFault) return undefined;
+  if (test.isAccountInDoubt && findings[0]?.id === 'file-unreadable') return undefined;
   const { config, host, account, cluster, probes } = test;
   const speaksTls = probes.some(({ port }) => port.plain !== 'http');
   // Paths inside a container are unknown. A file with an `installCommand` is installed by that command instead.

@@ -272,6 +272,8 @@ async function testSettings(
     test.cluster ??= await findClusterByCa(io, test);
     // `getSudo('root')` is the prefix with which this login runs a command as root, if it needs one.
     if (isPastedCommand(test) && host.getSudo('root') === 'sudo ') test.sudoEdits = addSudo(text);
+    // Scripts that pipe their answers are not asked which account runs the client.
+    test.isAccountInDoubt = !io.interactive && pastedError === 'different' && test.account.isAssumed;
   }
   // Parses the settings again with some files' texts replaced, to try a fix in memory.
   const reread = async (overrides: ReadonlyMap<string, string>) => {

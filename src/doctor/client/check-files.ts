@@ -128,14 +128,14 @@ function findAlternativeToAccess(
   role: ClientFileRole,
   file: ClientFileEvidence,
 ): Remedy | undefined {
-  const { account, files, sudoEdits } = test;
+  const { account, files, sudoEdits, isAccountInDoubt } = test;
   // The doctor itself cannot read the file, so it cannot tell whose it is.
   if (file.unreadable !== undefined) return { words: t`Run this check as root.` };
   // `sudoEdits` is set for a pasted command that can be run with sudo. It is empty if no edit can add the word.
-  if (sudoEdits !== undefined && account.basis === 'login')
+  if ((sudoEdits !== undefined || isAccountInDoubt) && account.basis === 'login')
     return {
       words: t`Run it with sudo instead of as ${account.name}.`,
-      ...(sudoEdits.length > 0 && { edits: sudoEdits }),
+      ...(sudoEdits !== undefined && sudoEdits.length > 0 && { edits: sudoEdits }),
     };
   // Such a key cannot be compared with the certificate. `unread`: its host has no openssl.
   if (file.key?.unread || file.key?.encrypted)

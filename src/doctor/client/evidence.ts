@@ -130,6 +130,8 @@ export interface ClientTest extends ClientContext {
    * Set for a pasted command, whose fix is to add sudo instead of giving `account` access. Empty if no edit can add it.
    */
   sudoEdits?: Edit[] | undefined;
+  /** The pasted error suggests another account than the assumed one, which is therefore offered no access to files. */
+  isAccountInDoubt?: boolean | undefined;
   /** The client runs in a container, whose files the doctor cannot all see. */
   isInContainer: boolean;
   /** Sentences about what could not be checked. */

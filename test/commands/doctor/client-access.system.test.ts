@@ -83,6 +83,16 @@ describe.skipIf(isSkipped)('doctor --client over SSH as a user with sudo', { tim
     },
   );
 
+  it.each([
+    ['tls: private key does not match public key', false],
+    ['open /etc/app/client-key.pem: permission denied', true],
+  ])('after the error %j, advises piped answers to give the login access: %s', async (error, givesAccess) => {
+    writeEtcdctl();
+    const { report } = await testInApp({ file: at('job.sh'), ssh: ssh[1], pasted: `Error: ${error}` }, false);
+    const [finding] = report.inspection?.diagnosis.findings ?? [];
+    expect([finding?.id, finding?.fix.commands.length !== 0]).toEqual(['file-unreadable', givesAccess]);
+  });
+
   it('grants read access to the key behind a link', async () => {
     symlinkSync(at('client-key.pem'), at('link.pem'));
     writeEtcdctl({ key: 'link.pem' });

@@ -67,10 +67,11 @@ export function makeClientFolder() {
     return { code, verdict: client?.verdict, ...findings[0] };
   }
 
-  async function testInApp(source: Parameters<typeof testClient>[1]): Promise<TestedClient> {
+  async function testInApp(source: Parameters<typeof testClient>[1], interactive = true): Promise<TestedClient> {
     const access = { acceptNewHostKeys: true };
     const toOptions = () => ({ ...job, access, timeout: 50 });
-    return (await testClient(fakeIo(home.path), source, job as unknown as DoctorJob, toOptions)) as TestedClient;
+    const io = { ...fakeIo(home.path), interactive };
+    return (await testClient(io, source, job as unknown as DoctorJob, toOptions)) as TestedClient;
   }
 
   return { home, startCluster, startIn, at, put, copy, listContents, writeEtcdctl, check, testInApp };

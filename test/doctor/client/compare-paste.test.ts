@@ -1,6 +1,10 @@
 /** Whether a client's test agrees with the error that the user has pasted. The test writes what was measured. */
 import { expect, it } from 'vitest';
+import type { ClientInspection } from '../../../src/commands/doctor/client.ts';
+import { chooseClientRepair } from '../../../src/commands/doctor/client-command.ts';
+import { CATALOGUE } from '../../../src/doctor/catalogue.ts';
 import { compareWithPaste, findAssumedContext } from '../../../src/doctor/client/compare-paste.ts';
+import { diagnoseClient } from '../../../src/doctor/client/diagnose-client.ts';
 import type { ClientTest } from '../../../src/doctor/client/evidence.ts';
 import { readClientConfigs } from '../../../src/doctor/client/read/index.ts';
 import { healthy, NOW } from '../clusters/healthy.ts';
@@ -94,3 +98,17 @@ it('doubts the folder if only one endpoint needs the missing file', () => {
   test.probes.push({ endpoint: plain, port: { ...REFUSED.probe.port, plain: 'http' } } as never);
   expect(findAssumedContext([test])).toEqual({ folder: '/home/pi' });
 });
+
+it.each([
+  ['an unreadable file', false, true, UNREADABLE],
+  ['an unreadable file', true, false, UNREADABLE],
+  ['a missing file', true, true, MISSING],
+])(
+  'for %s and an account in doubt (%s), a saved cluster offers its files: %s',
+  (_, isAccountInDoubt, offers, fault) => {
+    const test = { ...createTest({ ...fault, ...ASSUMED }), isAccountInDoubt, cluster: { name: 'lab', members: [] } };
+    const diagnosis = diagnoseClient([test], CATALOGUE.causes);
+    const inspection = { diagnosis, tests: [test], preview: { test, fixes: [] } } as unknown as ClientInspection;
+    expect(chooseClientRepair(inspection).kind === 'install').toBe(offers);
+  },
+);
