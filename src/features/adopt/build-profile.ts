@@ -99,12 +99,14 @@ export function buildProfile(
 }
 
 function pickCommonSettings(runningMembers: readonly RunningMember[], allMembers: readonly Member[]): CommonSettings {
+  const metricsUrls = runningMembers.map(getMetricsUrl);
   return {
     clientPort: pickCommon(runningMembers.map(getClientPort)) ?? 2379,
     peerPort: pickCommon(allMembers.map(getPeerPort)) ?? 2380,
     dataDir: pickCommon(runningMembers.map(({ dataDir }) => dataDir)) ?? '',
     walDir: pickCommon(runningMembers.map(({ walDir }) => walDir)),
-    metricsUrl: pickCommon(runningMembers.map(getMetricsUrl)),
+    // A host cannot opt out of the cluster's URL, so a member without one would start to serve metrics there.
+    metricsUrl: metricsUrls.includes(undefined) ? undefined : pickCommon(metricsUrls),
   };
 }
 
@@ -243,10 +245,11 @@ const getPeerPort = ({ listed }: FailedMember): number => getPort(new URL(listed
 const getMetricsUrl = ({ settings }: RunningMember): string | undefined =>
   settings['listen-metrics-urls']?.split(',')[0] || undefined;
 
-/** The most frequent defined value; in a tie, the first one. `sort` puts undefined last, however often it occurs. */
+/** The most frequent value, which may be undefined; in a tie, the first one. */
 function pickCommon<T>(values: readonly T[]): T | undefined {
   const count = (value: T) => values.filter((each) => each === value).length;
-  return [...values].sort((a, b) => count(b) - count(a))[0];
+  const highestCount = Math.max(...values.map(count));
+  return values.find((value) => count(value) === highestCount);
 }
 
 /**

@@ -208,6 +208,25 @@ describe('a running member becomes part of a profile', () => {
     expect(profile.hosts.map(({ walDir }) => walDir)).toEqual([undefined, '/data/etcd/member/wal', undefined]);
   });
 
+  it.each([1, 2])('does not spread a metrics URL that only %i of three members have', (count) => {
+    const url = 'http://0.0.0.0:2381';
+    const members = ['a', 'b', 'c'].map((name, index) => {
+      const ip = `10.0.0.${index + 1}`;
+      return found(read(...guide002(name, ip, ...(index < count ? [`--listen-metrics-urls=${url}`] : []))), ip);
+    });
+    const { file } = build(members);
+    expect(file.etcd?.metricsUrl).toBeUndefined();
+    expect(file.hosts.filter(({ metricsUrl }) => metricsUrl === url)).toHaveLength(count);
+  });
+
+  it('keeps the write-ahead log of one member as its own', () => {
+    const within = (name: string, ip: string) => found(read(...guide002(name, ip)), ip);
+    const apart = found(read(...guide002('a', '10.0.0.1', '--wal-dir=/wal/etcd')), '10.0.0.1');
+    const { profile } = build([apart, within('b', '10.0.0.2'), within('c', '10.0.0.3')]);
+    expect(profile.etcd.walDir).toBeUndefined();
+    expect(profile.hosts.map(({ walDir }) => walDir)).toEqual(['/wal/etcd', undefined, undefined]);
+  });
+
   it('keeps a data directory, ports and metrics URL of one host only', () => {
     const running = read(...guide002('b', '10.0.0.2'));
     const other = { ...running, name: 'c', dataDir: '/data/c', clientUrls: ['http://10.0.0.3:3379'] };
