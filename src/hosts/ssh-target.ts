@@ -76,6 +76,8 @@ export const isOwnLogin = (
 
 /** ssh tries these without any configuration. */
 export const DEFAULT_KEYS = ['id_ed25519', 'id_ecdsa', 'id_rsa'] as const;
+/** All default keys of ssh, also those of types that only the ssh program can use. */
+const ALL_DEFAULT_KEYS = [...DEFAULT_KEYS, 'id_ed25519_sk', 'id_ecdsa_sk', 'id_xmss', 'id_dsa'];
 
 /**
  * @param host member name, for messages
@@ -197,7 +199,7 @@ function listIdentityFiles(
   const defaults = DEFAULT_KEYS.map((name) => join(home, '.ssh', name));
   // `ssh -G` lists the default keys as if they were configured, RSA first; here they come last, in the
   // order of DEFAULT_KEYS.
-  const isDefault = (path: string) => path.startsWith(join(home, '.ssh', 'id_'));
+  const isDefault = (path: string) => ALL_DEFAULT_KEYS.some((name) => path === join(home, '.ssh', name));
   const files: IdentityFile[] = [];
   const add = (path: string, from: IdentityFile['from']) => {
     if (!files.some((file) => file.path === path)) files.push({ path, from });

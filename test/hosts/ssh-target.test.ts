@@ -120,3 +120,19 @@ it('the names of hosts are listed once, without patterns, and those of included 
     ...['direct', 'commanded', 'without-command'],
   ]);
 });
+
+it.each([
+  ['id_work', true],
+  ['id_ed25519_lab', true],
+  ['id_rsa.old', true],
+  ['id_ed25519_sk', false],
+  ['id_dsa', false],
+])('the key %s counts as configured: %s', async (name, isConfigured) => {
+  const otherHome = createFolder();
+  mkdirSync(join(otherHome, '.ssh'));
+  writeFileSync(join(otherHome, '.ssh/config'), `IdentityFile ~/.ssh/${name}\n`);
+  const environment = { HOME: otherHome, USER: 'me', PATH: '/nowhere' };
+  const { identityFiles } = await resolveTarget('member', '10.0.11.1', {}, { environment });
+  const configured = identityFiles.filter(({ from }) => from === 'config').map(({ path }) => path);
+  expect(configured).toEqual(isConfigured ? [join(otherHome, '.ssh', name)] : []);
+});
