@@ -159,7 +159,7 @@ function toEdit(
   const { member: _name, ...given } = toJoiningHost(host);
   // Unchanged DNS names are left out, because the command that resumes the change could list only one.
   const keepsNames = host.name === replacedHost?.name && host.dnsNames.join() === replacedHost.dnsNames.join();
-  const hostFields = keepsNames ? { address: given.address } : given;
+  const hostFields = keepsNames ? { address: given.address, details: given.details } : given;
   if (replacedHost !== undefined)
     return { verb: 'replace', name: replacedHost.name, newName: host.name, ...hostFields };
   const more = furtherHosts.map(toJoiningHost);

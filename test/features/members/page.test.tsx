@@ -168,6 +168,13 @@ test.each<[string, Partial<MemberFormProps>, Record<string, unknown>]>([
   expect(given).toEqual(answers);
 });
 
+test('a replacement with the same names gets its typed zone', async () => {
+  const names = profile.hosts.find(({ name }) => name === 'pi2')?.dnsNames.join(' ');
+  const edit = await type(`pi2=10.0.22.1 ${names} zone=attic`, { member: 'pi2' });
+  expect(edit).toMatchObject({ verb: 'replace', newName: 'pi2', details: { zone: 'attic' } });
+  expect(edit).not.toHaveProperty('dnsName');
+});
+
 test.each<[string[], unknown]>([
   [['10.0.22.1'], { pi2: '10.0.22.1' }],
   [['pi@10.0.22.1:2222'], { pi2: 'pi@10.0.22.1:2222' }],
