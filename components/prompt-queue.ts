@@ -77,8 +77,10 @@ export class PromptQueue {
         const mode = secret.isReadOnly ? 'reading' : 'changing';
         // A password prompt has `mayBeEmpty` if an empty answer takes the password that another host has accepted. If
         // the user has agreed to that for all hosts, the prompt is skipped.
+        // An alert token has `mayBeEmpty` because it is optional.
+        const offersSamePassword = secret.mayBeEmpty && secret.kind !== 'notify-secret';
         const typed =
-          secret.mayBeEmpty && this.consent?.isForAll
+          offersSamePassword && this.consent?.isForAll
             ? ''
             : await ask<string | undefined>((answer) => ({
                 kind: 'secret',

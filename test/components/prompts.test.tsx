@@ -96,6 +96,14 @@ describe('a password prompt', () => {
       expect(await answered).toBe(typed);
     },
   );
+
+  test('with consent for all, an optional alert token is still asked for', async () => {
+    const queue = new PromptQueue();
+    queue.consent = { isForAll: true };
+    const answered = queue.interaction.secret({ ...PASSWORD, kind: 'notify-secret', mayBeEmpty: true });
+    getShown(queue, 'secret').answer('tk_alerts');
+    expect(await answered).toBe('tk_alerts');
+  });
 });
 
 test('a new host key shows its fingerprint on one line, and accepts only y after time to read', async () => {
