@@ -30,7 +30,7 @@ function detectProxyInEnvironment({ client, dials }: Evidence): Observation | []
 
 /**
  * Whether NO_PROXY exempts a host, by Go's rules (golang.org/x/net/http/httpproxy): an entry is an address, a network,
- * or a domain with all its subdomains.
+ * or a domain with all its subdomains. "*.example.com" means the same as ".example.com".
  */
 function isExempt(host: string, exceptions: string): boolean {
   const name = host.toLowerCase();
@@ -44,7 +44,7 @@ function isExempt(host: string, exceptions: string): boolean {
       if (isNetwork) list.addSubnet(entryHost, Number(prefixLength), getFamily(entryHost));
       return isIP(host) !== 0 && list.check(host, getFamily(host));
     }
-    const entryWithoutPort = entryHost.replace(/:\d+$/, '');
+    const entryWithoutPort = entryHost.replace(/:\d+$/, '').replace(/^\*\./, '.');
     if (isIpAddress(entryHost) || isIpAddress(host))
       return normalizeIp(entryHost) === host || entryWithoutPort === host || entryHost === '*';
     return (
