@@ -76,6 +76,8 @@ const detectUnacceptableCa: Check = (evidence) =>
  */
 const detectMissingTrustedCa = forEachMember((member, { members }) =>
   ['', 'peer-'].flatMap((prefix) => {
+    // Automatic TLS replaces all TLS settings of the port (embed.Config.ClientSelfCert and PeerSelfCert).
+    if (hasAutoTls(member, prefix === '' ? 'client' : 'peer')) return [];
     const setting = findSetting(member, `${prefix}client-cert-auth`);
     const caFlag = `${prefix}trusted-ca-file`;
     if (setting === undefined || !isFlagOn(member, setting.flag) || getSettingValue(member, caFlag) !== '') return [];
