@@ -32,7 +32,7 @@ fresh "$to"
 exec 4<.
 enter "$1"
 ## lost+found and .etcd-wizard.disk, the wizard's marker file of a data disk, belong to the disk and stay on it.
-for entry in ./* ./.[!.]*; do
+for entry in ./* ./.[!.]* ./..?*; do
   case $entry in ./lost+found | ./.etcd-wizard.disk) continue ;; esac
   ## A pattern without a match stays as it is and names nothing, so it is skipped. A dangling symlink is moved.
   [ ! -e "$entry" ] && [ ! -h "$entry" ] || mv "$entry" /proc/self/fd/4/

@@ -16,6 +16,6 @@ enter "$1"
 exec 4<.
 enter "$2"
 ## Skips a pattern that matched nothing, and an entry that the destination already has.
-for entry in ./* ./.[!.]*; do
+for entry in ./* ./.[!.]* ./..?*; do
   [ ! -e "$entry" ] && [ ! -h "$entry" ] || [ -e "/proc/self/fd/4/$entry" ] || mv "$entry" /proc/self/fd/4/
 done

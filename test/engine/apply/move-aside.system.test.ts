@@ -121,9 +121,10 @@ describe.runIf(process.getuid?.() === 0).each(shells())('moveAside under $name',
     try {
       fill();
       mkdirSync(join(from(), 'lost+found'));
+      writeFileSync(join(from(), '..data'), '');
       await move();
       expect(readdirSync(from())).toEqual(['lost+found']);
-      expect(readdirSync(to()).sort()).toEqual(['.hidden file', 'member']);
+      expect(readdirSync(to()).sort()).toEqual(['..data', '.hidden file', 'member']);
       expect(readFileSync(join(to(), 'member/wal/0.wal'), 'utf8')).toBe('log');
     } finally {
       execFileSync('/bin/umount', [from()]);
