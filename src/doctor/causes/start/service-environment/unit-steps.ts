@@ -69,6 +69,20 @@ const WORKING_DIRECTORY_FAULT: StepFault = {
   ],
 };
 
+const ROOT_DIRECTORY_FAULT: StepFault = {
+  title: t`systemd cannot enter the unit’s root directory`,
+  directive: 'RootDirectory',
+  instructions: t`Correct the path in RootDirectory=, or mount its disk. Do not just delete the line: etcd’s paths, including its data directory, are inside that directory.`,
+  commands: [({ settings }) => settings, ...START_AGAIN],
+};
+
+const INPUT_FAULT: StepFault = {
+  title: t`systemd cannot open the unit’s standard input`,
+  directive: 'StandardInput',
+  instructions: t`Remove StandardInput= from the unit or its drop-ins; etcd reads no input.`,
+  commands: [({ settings }) => settings, ...START_AGAIN],
+};
+
 const SANDBOX_FAULT: StepFault = {
   title: t`A path in the unit’s sandbox settings does not exist`,
   instructions: t`Create each path in the unit’s ReadWritePaths=, BindPaths=, ReadOnlyPaths= and InaccessiblePaths=, or mount its disk; a "-" prefix makes a path optional. The previous log line often shows the path.`,
@@ -78,10 +92,10 @@ const SANDBOX_FAULT: StepFault = {
 /** The remedies by the name of the step. The step EXEC belongs to the cause `wrong-binary`. */
 const FAULTS: Readonly<Record<string, StepFault>> = {
   CHDIR: WORKING_DIRECTORY_FAULT,
-  CHROOT: describeLimitFault('RootDirectory'),
+  CHROOT: ROOT_DIRECTORY_FAULT,
   USER: ACCOUNT_FAULT,
   GROUP: ACCOUNT_FAULT,
-  STDIN: describeOutputFault('StandardInput'),
+  STDIN: INPUT_FAULT,
   STDOUT: describeOutputFault('StandardOutput'),
   STDERR: describeOutputFault('StandardError'),
   NAMESPACE: SANDBOX_FAULT,
