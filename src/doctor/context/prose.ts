@@ -4,9 +4,12 @@ import { anyOf } from '../any-of.ts';
 import { isStart as startsLikeOutput } from '../log/rejoin.ts';
 import { findSettings } from '../log/settings-block.ts';
 
-/** The "expected behavior" section of an issue template describes what did not happen. */
+/**
+ * The "expected behavior" section of an issue template describes what did not happen. `\b` knows only ASCII letters, so
+ * Russian and Chinese words have boundaries of their own.
+ */
 const EXPECTED =
-  /^\W*(?:(?:what|which)\b.{0,30}\bexpect\w*|expected?\b(?: \w+){0,2}|what should (?:have )?happen\w*|(?:erwartetes|gewünschtes) (?:Verhalten|Ergebnis)|comportement attendu|ожидаем\S+ (?:поведение|результат)|期望(?:结果|行为)|预期(?:结果|行为)?)\b.{0,40}$/iu;
+  /^\W*(?:(?:(?:what|which)\b.{0,30}\bexpect\w*|expected?\b(?: \w+){0,2}|what should (?:have )?happen\w*|(?:erwartetes|gewünschtes) (?:Verhalten|Ergebnis)|comportement attendu)\b|(?<!\p{L})(?:ожидаем\S+ (?:поведение|результат)|期望(?:结果|行为)|预期(?:结果|行为)?)(?!\p{L})).{0,40}$/iu;
 const MARKDOWN_HEADING = /^\s*(?:#{1,6}\s|\*\*|__)/;
 /** "## Steps", "**Steps**", or a short capitalized row such as "What happened?". */
 const TEMPLATE_HEADING = /^\s*(?:#{1,6}\s+\S|\*\*[^*]+\*\*:?\s*$|[A-Z][\w ]{2,40}(?:\?|:)?\s*$)/;

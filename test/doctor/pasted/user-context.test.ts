@@ -91,3 +91,16 @@ it('what a user expected to happen did not', () => {
   const rows = ['## What happened?', 'etcd stops.', '## What you expected to happen?'];
   expect(listEvents(...rows, 'I restored the snapshot and it works.')).not.toContain('restored');
 });
+
+it.each([
+  ['## Ожидаемое поведение', false],
+  ['**Ожидаемый результат:**', false],
+  ['### 期望结果', false],
+  ['### 预期行为：', false],
+  ['## Неожидаемое поведение', true],
+  ['### 非预期行为', true],
+  ['### 预期之外的错误', true],
+])('the text below "%s" has happened: %s', (heading, hasHappened) => {
+  const events = listEvents('## What happened?', 'etcd stops.', heading, 'I restored the snapshot and it works.');
+  expect(events.includes('restored')).toBe(hasHappened);
+});
