@@ -264,10 +264,8 @@ async function testSettings(
         'etcd-wizard doctor --endpoints https://10.0.11.1:2379 --cacert ca.pem --cert client.pem --key client-key.pem',
       ],
     });
-  const pastedError =
-    pasted === undefined
-      ? undefined
-      : (await import('../../doctor/client/compare-paste.ts')).compareWithPaste(pasted, tests);
+  const loadComparison = () => import('../../doctor/client/compare-paste.ts');
+  const pastedError = pasted === undefined ? undefined : (await loadComparison()).compareWithPaste(pasted, tests);
   for (const test of tests) {
     test.cluster ??= await findClusterByCa(io, test);
     // `getSudo('root')` is the prefix with which this login runs a command as root, if it needs one.
