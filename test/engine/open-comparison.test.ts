@@ -1,22 +1,24 @@
-/** When the comparison of an earlier restart is made, stays open or is dropped. The members' answers are fakes. */
+/** When the comparison of an earlier restart is made, stays open or is dropped. The members are fakes. */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, it, vi } from 'vitest';
+import { afterAll, expect, it, onTestFinished } from 'vitest';
 import type { ConvergeOptions } from '../../src/engine/options.ts';
 import { finishComparison, settleEarlierRestart, withEarlierRestart } from '../../src/engine/verify/earlier-restart.ts';
-import type { MemberState } from '../../src/etcd/member-state.ts';
-import { readMemberStates } from '../../src/health/member-state.ts';
 import type { Plan } from '../../src/plan/types.ts';
 import { readBeforeRestart, saveBeforeRestart } from '../../src/state/before-restart.ts';
 import { profileOf } from '../etcd/fixtures.ts';
+import { credentialsOf, makeAuthority } from '../health/cluster.ts';
 import { brief } from '../plan/fixtures.ts';
 import { fakeTransport } from '../support/fake-transport.ts';
-
-vi.mock('../../src/health/member-state.ts', () => ({ readMemberStates: vi.fn() }));
+import { MemoryEtcd } from '../support/memory-etcd.ts';
 
 const folder = await mkdtemp(join(tmpdir(), 'open-comparison-'));
 afterAll(() => rm(folder, { recursive: true, force: true }));
+
+const authority = await makeAuthority();
+const server = await authority.issue({ role: 'server', ipAddresses: ['127.0.0.1'] });
+const credentials = credentialsOf(authority.caPem, await authority.issue({ role: 'client', commonName: 'root' }));
 
 const BEFORE = { clusterId: '7', revision: 9 };
 const SAME = {};
@@ -27,18 +29,31 @@ const STARTS = { actions: [{ kind: 'files' }, { kind: 'start' }] };
 
 const toPlan = (fields = {}) => ({ state: 'running', actions: [], findings: [], ...fields }) as unknown as Plan;
 
-/** @param answers how each member, from pi1 on, differs from the earlier record */
-async function leaveRecord(answers: Partial<MemberState>[], fields = {}): Promise<ConvergeOptions> {
-  vi.mocked(readMemberStates).mockImplementation(async ({ members }) =>
-    members
-      .slice(0, answers.length)
-      .map(({ name }, index) => ({ name, memberId: name, hasQuorum: true, ...BEFORE, ...answers[index] })),
-  );
+type Answer = Partial<typeof BEFORE & typeof NO_QUORUM>;
+
+/** Each member has an etcd of its own, so that their data can differ. @returns its host in a profile */
+async function startMember(name: string, answer: Answer | undefined) {
+  const { clusterId, revision, hasQuorum = true } = { ...BEFORE, ...answer };
+  const etcd = Object.assign(new MemoryEtcd(), { clusterId: BigInt(clusterId), revision });
+  onTestFinished(async () => void (await etcd.stop()));
+  const clientPort = await etcd.start(name, { cert: server.certificatePem, key: server.keyPem });
+  Object.assign(etcd.members[0] ?? {}, { isDown: answer === undefined });
+  if (!hasQuorum) {
+    await etcd.start('stopped');
+    await etcd.halt('stopped');
+  }
+  return { name, address: '127.0.0.1', clientPort, peerPort: 1000 + Number(name.slice(2)) };
+}
+
+/** @param answers how each member, from pi1 on, differs from the earlier record; the others fail every request */
+async function leaveRecord(answers: Answer[], fields = {}): Promise<ConvergeOptions> {
+  const hosts = await Promise.all(['pi1', 'pi2', 'pi3'].map((name, index) => startMember(name, answers[index])));
   const options = {
-    profile: profileOf(),
+    profile: profileOf({ hosts }),
     profileName: 'homelab',
     operation: { allowed: {} },
-    state: { folder, read: async () => ({}), clients: { read: async () => ({ caPem: '' }) } },
+    state: { folder, read: async () => ({}), clients: { read: async () => credentials } },
+    signal: new AbortController().signal,
     ...fields,
   } as unknown as ConvergeOptions;
   await saveBeforeRestart(options.state, BEFORE);

@@ -32,6 +32,7 @@ export class MemoryEtcd {
   readonly #revisions = new Map<string, number>();
   /** Absent: changes to users are accepted and forgotten. */
   users: MemoryUsers | undefined;
+  clusterId = 7n;
   revision = 9;
   leader = 1n;
   isFull = false;
@@ -93,6 +94,7 @@ export class MemoryEtcd {
   async reset(): Promise<void> {
     await this.stop();
     Object.assign(this, { members: [], revision: 9, leader: 1n, isFull: false, isCrammed: false, onChange: undefined });
+    this.clusterId = 7n;
     this.#compacted = 0;
     this.#lastId = 0n;
     this.keys.clear();
@@ -153,7 +155,7 @@ export class MemoryEtcd {
     this.calls += 1;
     const fail = (message: string) =>
       answerCall(stream, Buffer.alloc(0), { 'grpc-status': '11', 'grpc-message': `etcdserver: ${message}` });
-    const header = encodeMessage({ 1: encodeMessage({ 1: 7n, 2: member.id, 3: BigInt(this.revision) }) });
+    const header = encodeMessage({ 1: encodeMessage({ 1: this.clusterId, 2: member.id, 3: BigInt(this.revision) }) });
     const answer = (...fields: Fields[]) => answerCall(stream, Buffer.concat([header, ...fields.map(encodeMessage)]));
     const change = (call: string, ...fields: Fields[]) => {
       this.#report(member.name, call);
