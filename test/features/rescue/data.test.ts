@@ -24,6 +24,17 @@ describe('a rescue', () => {
     },
   );
 
+  it.each([
+    ['pi1', 41, 40],
+    ['pi2', 40, 41],
+  ])('takes the disk with the higher Raft index at equal revisions: %s', async (member, first, second) => {
+    await cluster.stopMembers('pi1', 'pi2');
+    await cluster.switchOff('pi3');
+    cluster.disks.set('pi1', { revision: 30, raftIndex: first }).set('pi2', { revision: 30, raftIndex: second });
+    const { snapshot } = await cluster.try('rescue lab --without pi3 --over lab --yes');
+    expect(snapshot).toMatchObject({ member, revision: 30, fromDisk: true });
+  });
+
   it('passes over a disk from before the last restore, although its revision is higher', async () => {
     await cluster.stopMembers('pi1', 'pi2');
     await cluster.switchOff('pi3');

@@ -19,6 +19,8 @@ export const RESCUE = 'rescue lab --without pi2 --without pi3 --yes';
 
 interface Data {
   revision: number;
+  /** Of a disk. Default: 9. */
+  raftIndex?: number;
   /** Default: those of the cluster. */
   memberIds?: bigint[];
 }
@@ -76,7 +78,8 @@ export class Disaster extends FakeCluster {
       const disk = this.data.has(name) ? (this.disks.get(name) ?? { revision: this.etcd.revision }) : { code: 72 };
       if (!('revision' in disk)) return disk;
       if (script === READ_DATABASE) return printBlocks(this.formatData(disk), args);
-      const status = [{ Status: { header: { revision: disk.revision }, raftIndex: 9, version: VERSION } }];
+      const { revision, raftIndex = 9 } = disk;
+      const status = [{ Status: { header: { revision }, raftIndex, version: VERSION } }];
       return { stderr: `@status ${JSON.stringify(status)}\n`, stdout: this.formatData(disk) };
     };
   }
