@@ -22,6 +22,6 @@ export const CATALOGUE: Catalogue = {
   // `blames` names the end of a connection that is at fault. A symptom blames neither, unless its pattern says so.
   symptoms: SYMPTOMS.map(({ patterns = [], ...symptom }) => ({
     ...symptom,
-    patterns: withDefaults({ blames: 'nobody' }, patterns),
+    patterns: withDefaults({ blames: 'unknown' }, patterns),
   })),
 };

@@ -156,7 +156,7 @@ function collectUnexplained(
   // Once a cause is found in a pasted text, only etcd's own lines are reported as unexplained.
   const isPastedText = evidence.source === 'lines';
   const hasCause = isPastedText && findings.some(({ certainty }) => certainty !== 'possible');
-  const lines = hasCause ? evidence.lines.filter(({ isOwn }) => isOwn) : evidence.lines;
+  const lines = hasCause ? evidence.lines.filter(({ isLoggedByEtcd }) => isLoggedByEtcd) : evidence.lines;
   const unreachedEndpoints = findings.length === 0 ? listUnreachedEndpoints(evidence).map(cleanLine) : [];
   return collectUnknownLines({ ...evidence, lines }, matches, unreachedEndpoints);
 }

@@ -296,7 +296,7 @@ export interface LogLine {
   host?: string;
   program: Program;
   /** In the log format of etcd or its client, about what it saw itself. */
-  isOwn?: true;
+  isLoggedByEtcd?: true;
   /** acceptor: logged by the server side of a connection. dialler: by the client side. */
   side?: 'acceptor' | 'dialler';
   port?: 'client' | 'peer';

@@ -141,7 +141,7 @@ function classifyLines(
 /** The user's prose is not a statement of etcd, even if it quotes one. */
 function markAsProse(line: LogLine): void {
   line.isProse = true;
-  delete line.isOwn;
+  delete line.isLoggedByEtcd;
 }
 
 /** The line "EOF" that ends `cat <<EOF` is not an error. */

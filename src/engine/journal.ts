@@ -5,7 +5,7 @@
  */
 
 import { formatOwnCommand, formatRetry } from '../base/retry.ts';
-import { isMove, isRenewal, isRestore, postponesOtherWork } from '../plan/allowed.ts';
+import { isMove, isRenewal, isRestore, skipsUnrelatedWork } from '../plan/allowed.ts';
 import type { UnfinishedOperation } from '../plan/controller-state.ts';
 import { getJournalKind } from '../plan/journal-kinds.ts';
 import { hasSameSubject } from '../state/operations.ts';
@@ -59,9 +59,9 @@ export function getCommandAfterSigning(run: Pick<Run, 'operation' | 'profileName
 }
 
 export async function beginOperation(run: Run): Promise<void> {
-  // No entry is needed if the operation tracks its own progress (`hasOwnRecord`), or if the cluster is embedded: it
+  // No entry is needed if the operation tracks its own progress, or if the cluster is embedded: it
   // runs on this computer and ends with its run.
-  if (run.operation.hasOwnRecord || run.embedded) return;
+  if (run.operation.skipsJournal || run.embedded) return;
   await run.state.operations.begin({ ...getEntry(run.operation), command: getResumeCommand(run), begunAt: run.now() });
 }
 
@@ -72,9 +72,9 @@ export function isFinishedBy(
 ): boolean {
   // A restore replaces the cluster's data, so nothing is left of an earlier operation.
   if (isRestore(operation)) return true;
-  // A renewal replaces only certificates, and `allowed.off` lists members that are down or skipped.
+  // A renewal replaces only certificates.
   const doesWholeReplay =
-    !postponesOtherWork(operation) && !isRenewal(operation) && operation.allowed.off === undefined;
+    !skipsUnrelatedWork(operation) && !isRenewal(operation) && operation.allowed.absentMembers === undefined;
   if (doesWholeReplay && getJournalKind(entry, journalKinds).isFinishedByReplay) return true;
   return operation.journal !== undefined && hasSameSubject(entry, getEntry(operation));
 }
@@ -84,10 +84,10 @@ export const endOperations = (run: Pick<ConvergeOptions, 'operation' | 'journalK
 
 /**
  * The command to store with the operation's certificate signing requests. An operation that applies only its own change
- * (`postponesOtherWork`) requests certificates for itself alone, so no replay can continue it.
+ * (`skipsUnrelatedWork`) requests certificates for itself alone, so no replay can continue it.
  */
 export const getOwnCommand = (operation: Operation): string | undefined =>
-  postponesOtherWork(operation) ? operation.command : undefined;
+  skipsUnrelatedWork(operation) ? operation.command : undefined;
 
 /**
  * @param requests by certificate id, which is MEMBER/ROLE for a member's certificate
@@ -99,7 +99,7 @@ export function listOwnRequests(
 ): string[] {
   const ids = Object.keys(requests);
   // A request with a `command` belongs to an operation that does only its own work; see `getOwnCommand`.
-  if (!postponesOtherWork(operation)) return ids.filter((id) => requests[id]?.command === undefined);
+  if (!skipsUnrelatedWork(operation)) return ids.filter((id) => requests[id]?.command === undefined);
   // A move to new addresses takes all requests. Any other such operation takes those of its members.
   if (isMove(operation)) return ids;
   const members = operation.journal?.members ?? [];

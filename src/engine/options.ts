@@ -128,7 +128,7 @@ export interface Operation {
   /** Its entry in the journal of unfinished operations. Default: a replay. */
   journal?: Pick<UnfinishedOperation, 'kind'> & Partial<Pick<UnfinishedOperation, 'members' | 'decided'>>;
   /** The operation gets no entry in the journal, because its progress is tracked in another way. */
-  hasOwnRecord?: true;
+  skipsJournal?: true;
   /** It removes the cluster, and with it the files of its clients. */
   disconnectsClients?: true;
   /** A host that leaves the cluster. The run connects to it although the profile no longer lists it. */

@@ -11,17 +11,16 @@ import type { Plan } from '../plan/types.ts';
 import type { ConvergeOptions, Operation } from './options.ts';
 import { toSummary } from './summary.ts';
 
-/** Returns the operation with the skipped hosts in `allowed.off`, the list of members that the run leaves out. */
+/** Returns the operation with the skipped hosts among its absent members. */
 export function toPartialRepair(
   { operation, profileName }: ConvergeOptions,
   skippedHosts: readonly string[],
 ): Operation {
-  const partialOperation = { ...operation, allowed: { ...operation.allowed, off: skippedHosts } };
+  const partialOperation = { ...operation, allowed: { ...operation.allowed, absentMembers: skippedHosts } };
   if (!isRepair(operation)) return partialOperation;
   // An interrupted repair is usually listed in the journal of unfinished operations, and finished by `replay`. That
   // command needs all hosts, so this repair is resumed by the doctor instead, which finds what is left.
-  // `hasOwnRecord` only means that the operation gets no journal entry.
-  return { ...partialOperation, hasOwnRecord: true, resume: `etcd-wizard doctor ${quote(profileName)} --fix` };
+  return { ...partialOperation, skipsJournal: true, resume: `etcd-wizard doctor ${quote(profileName)} --fix` };
 }
 
 /** Whether the run can end with a verification, which needs a quorum. */

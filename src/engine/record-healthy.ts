@@ -37,10 +37,10 @@ export async function recordHealthy(
 ): Promise<void> {
   if (embedded || facts.length === 0) return;
   const { describeHost } = await import('../state/describe-host.ts');
-  const { off: absentHosts = [] } = operation.allowed;
+  const { absentMembers = [] } = operation.allowed;
   const at = now();
-  const earlierRecord = absentHosts.length > 0 ? await state.lastHealthy.read() : undefined;
-  const keptEntries = Object.entries(earlierRecord?.hosts ?? {}).filter(([name]) => absentHosts.includes(name));
+  const earlierRecord = absentMembers.length > 0 ? await state.lastHealthy.read() : undefined;
+  const keptEntries = Object.entries(earlierRecord?.hosts ?? {}).filter(([name]) => absentMembers.includes(name));
   await state.lastHealthy.save({
     healthyAt: at,
     members: Object.fromEntries(listMembers(profile).map(({ name, peerUrl }) => [name, peerUrl])),

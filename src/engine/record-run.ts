@@ -4,7 +4,7 @@
  */
 
 import { quote } from '../base/quote.ts';
-import { isRestore, postponesOtherWork } from '../plan/allowed.ts';
+import { isRestore, skipsUnrelatedWork } from '../plan/allowed.ts';
 import { hasUnappliedFields } from '../plan/applied/keep-settings.ts';
 import type { RevokedCertificate } from '../plan/controller-state.ts';
 import type { Plan } from '../plan/types.ts';
@@ -61,13 +61,12 @@ export async function conclude(options: ConvergeOptions, plan: Plan, stamp: stri
   const summary = (await operation.conclude?.(options, plan)) ?? [];
   if (plan.removal) return summary;
   const { inspectCertificate, inspectCertificates } = await import('../pki/certificate.ts');
-  // `allowed.off` lists the members that were down or skipped.
-  const includedAllHosts = operation.allowed.off === undefined;
+  const includedAllHosts = operation.allowed.absentMembers === undefined;
   // Adopted members (not set up by etcd-wizard) keep their own configuration during a membership change and in phase 1
   // of a CA rotation.
   const isFirstPhase = (await state.cas.rotation())?.phase === 'trust';
   await state.markBootstrapped(now(), {
-    keepsAdopted: postponesOtherWork(operation) || isFirstPhase || !includedAllHosts,
+    keepsAdopted: skipsUnrelatedWork(operation) || isFirstPhase || !includedAllHosts,
     // Where the external CA is, if there is one.
     caPlace: hasOwnAuthority(profile) ? undefined : formatCaPlace(profile),
     // The cluster counts as verified only if no member was left out.

@@ -5,6 +5,13 @@
  * Callers announce their scripts beforehand (`Transport.announce`). One root shell, scripts/batch.sh, then waits for
  * requests on its input. Each `exec` sends one request, and gets its own output, exit status and timeout. A script runs
  * at most once. A random mark, printed on both output streams with the exit status, shows where a script's output ends.
+ *
+ * A short script is run as it is. For a long one, `script` is the loader boot.sh, and the caller's input begins with a
+ * frame: the `loadedScript` with its length. batch.sh contains both scripts, so a request leaves the frame out.
+ *
+ * The call may begin with a password check (scripts/batch-check.sh). The password is sent first. Once sudo starts the
+ * check, it prints READY and gets that line back. If that is the next line that it reads, sudo has consumed the
+ * password, and the check prints ACCEPTED.
  */
 
 import { randomUUID } from 'node:crypto';
@@ -51,8 +58,9 @@ interface Step extends Record<Stream, PassThrough> {
   finish(code: number): void;
 }
 
-/** A long script (`loads`) is sent at the start of the input, where boot.sh reads it. Returns those bytes, or none. */
-const getFrame = ({ loads }: AnnouncedScript): Buffer => (loads === undefined ? Buffer.of() : scriptThenInput(loads));
+/** The bytes with which a caller's input begins: the framed `loadedScript`, or none. */
+const getFrame = ({ loadedScript }: AnnouncedScript): Buffer =>
+  loadedScript === undefined ? Buffer.of() : scriptThenInput(loadedScript);
 
 /** True if the command runs that script, and fits into a request. */
 export function isCommandOf(announced: AnnouncedScript, script: string, options: ExecOptions): boolean {
@@ -66,6 +74,7 @@ export function isCommandOf(announced: AnnouncedScript, script: string, options:
 export class Batch {
   readonly #host: string;
   readonly #scripts: readonly AnnouncedScript[];
+  /** The scripts that can still be requested. `end` empties it. */
   readonly #remaining: Set<AnnouncedScript>;
   readonly #call: SudoCall;
   /**
@@ -94,6 +103,15 @@ export class Batch {
     return [...this.#remaining];
   }
 
+  get #isBeforeFirstRequest(): boolean {
+    return this.#remaining.size === this.#scripts.length;
+  }
+
+  /** False once every script has been requested, or the batch has ended. */
+  get #acceptsRequests(): boolean {
+    return this.#remaining.size > 0;
+  }
+
   /** Begins the call with an unchecked password. The result is that of `CHECK_PASSWORD_SCRIPT` (privilege.ts). */
   checkPassword(options: ExecOptions): Promise<ExecResult> {
     return runCommand(this.#host, options, async () => {
@@ -113,10 +131,10 @@ export class Batch {
     const start = async () => {
       clearTimeout(this.#idleTimer);
       // The first request is preceded by batch.sh itself.
-      if (this.#remaining.size === this.#scripts.length) this.#send(scriptThenInput(this.#renderBatchScript()));
+      if (this.#isBeforeFirstRequest) this.#send(scriptThenInput(this.#renderBatchScript()));
       this.#send(Buffer.concat([Buffer.from(`${requestLines.join('\n')}\n`), data]));
       this.#remaining.delete(announced);
-      if (this.#remaining.size === 0) this.end();
+      if (!this.#acceptsRequests) this.end();
       return this.#beginStep(options, false);
     };
     return this.#enqueue(async () =>
@@ -144,13 +162,14 @@ export class Batch {
 
   #renderBatchScript(): string {
     const cases = this.#scripts.map(
-      ({ script, loads }, index) => `${index}) run ${quoteAll([script, loads ? frameScript(loads) : ''])} ;;`,
+      ({ script, loadedScript }, index) =>
+        `${index}) run ${quoteAll([script, loadedScript ? frameScript(loadedScript) : ''])} ;;`,
     );
     return fillScript(batchTemplate, { MARK: this.#mark, SCRIPT_CASES: cases.join('\n') });
   }
 
   #send(bytes: Buffer): void {
-    if (this.#remaining.size === 0) return;
+    if (!this.#acceptsRequests) return;
     this.#sentInput.push(bytes);
     this.#input.write(bytes);
   }
@@ -185,7 +204,7 @@ export class Batch {
     // is sent again.
     this.#input = new PassThrough();
     for (const bytes of this.#sentInput) this.#input.write(bytes);
-    if (this.#remaining.size === 0) this.#input.end();
+    if (!this.#acceptsRequests) this.#input.end();
     forEachLine(stdout, (line) => this.#receive(line, 'stdout'));
     forEachLine(stderr, (line) => this.#receive(line, 'stderr'));
   }

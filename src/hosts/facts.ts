@@ -42,7 +42,7 @@ export interface HostReport {
 
 /** Lets the facts script share a sudo call with other scripts (see batch.ts). */
 export const announceFacts = (transport: Transport): void =>
-  transport.announce?.([{ script: BOOT, loads: FACTS_SCRIPT }]);
+  transport.announce?.([{ script: BOOT, loadedScript: FACTS_SCRIPT }]);
 
 export const gatherFacts = async (...parameters: Parameters<typeof inspectHost>): Promise<HostFacts> =>
   (await inspectHost(...parameters)).facts;

@@ -125,7 +125,7 @@ export async function takeLock(transport: Transport, options: LockOptions): Prom
 
 /** Lets {@link HeldLock.release} share a sudo call with the scripts before it. */
 export const announceRelease = (transport: Transport): void =>
-  transport.announce?.([{ script: BOOT, loads: LOCK_SCRIPT }]);
+  transport.announce?.([{ script: BOOT, loadedScript: LOCK_SCRIPT }]);
 
 /**
  * Wraps a transport so that the host checks the lock before each script. A controller that was suspended would not know

@@ -122,7 +122,7 @@ export class SshTransport implements Transport {
     if (this.privilege !== 'sudo-password') return;
     const known = [...this.#announced, ...(this.#batch?.remaining ?? [])];
     for (const each of scripts)
-      if (!known.some(({ script, loads }) => script === each.script && loads === each.loads))
+      if (!known.some(({ script, loadedScript }) => script === each.script && loadedScript === each.loadedScript))
         this.#announced.push(each);
   }
 

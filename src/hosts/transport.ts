@@ -45,7 +45,7 @@ export interface AnnouncedScript {
   /** The same text that will be passed to `exec`. */
   script: string;
   /** If `script` is the loader boot.sh: the script that it will read from its input. */
-  loads?: string;
+  loadedScript?: string;
 }
 
 export interface Transport {

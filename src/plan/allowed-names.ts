@@ -10,7 +10,7 @@ import { ALLOWED_NAME_FLAGS, toVariableName } from '../etcd/setting.ts';
 import { listConsumerKinds } from '../profile/consumers.ts';
 import type { Profile } from '../profile/schema.ts';
 import type { AllowedNames } from '../runtimes/settings.ts';
-import { isRenewal, isRepair, isRestore, postponesOtherWork } from './allowed.ts';
+import { isRenewal, isRepair, isRestore, skipsUnrelatedWork } from './allowed.ts';
 import { type Findings, stop, warn } from './finding.ts';
 import { type ClusterView, type HostView, inspectFile, tryInspect } from './view.ts';
 
@@ -99,7 +99,7 @@ export const describePatroniLockout = (profileArg: string) => ({
  */
 export function checkPatroniLockout({ input, hosts, profileArg }: ClusterView): Findings {
   if (input.profile.ca.allowedNames.client === undefined || !usesPatroni(input.profile)) return [];
-  const isMaintenance = isRenewal(input) || isRepair(input) || postponesOtherWork(input) || isRestore(input);
+  const isMaintenance = isRenewal(input) || isRepair(input) || skipsUnrelatedWork(input) || isRestore(input);
   const isInEffect = hosts.some((view) => getEffectiveName(view, 'client') !== undefined);
   const report = isMaintenance || isInEffect ? warn : stop;
   return report('patroni-locked-out', [], describePatroniLockout(profileArg));

@@ -15,7 +15,7 @@ interface Workload {
   repairs?: true;
   /**
    * The operation leaves unrelated work to a later run. Set by a restart, the failover drill, and the hand-off of files
-   * to a client. Read it with {@link postponesOtherWork}.
+   * to a client. Read it with {@link skipsUnrelatedWork}.
    */
   postpones?: true;
   /**
@@ -29,7 +29,7 @@ interface Absences {
   /** Set by a CA rotation that replaces the CA at once. Read it with {@link canSkipHosts}. */
   skipsAbsent?: true;
   /** The members that are down during a member change, or whose hosts the plan has skipped. */
-  off?: readonly string[];
+  absentMembers?: readonly string[];
   /** The members that have not finished joining or leaving. `member update` accepts that the cluster lists them. */
   outsiders?: readonly string[];
 }
@@ -113,7 +113,7 @@ const changesMemberList = (run: Run): boolean => run.allowed.changesMembers === 
  * True if the operation does only its own work. A later run then converts adopted members (those set up by other
  * means), advances a CA rotation or finishes an interrupted replay.
  */
-export const postponesOtherWork = (run: Run): boolean => run.allowed.postpones === true || changesMemberList(run);
+export const skipsUnrelatedWork = (run: Run): boolean => run.allowed.postpones === true || changesMemberList(run);
 
 /** True if the operation is too urgent to wait for hosts that are unreachable or have lost their data. */
 export const canSkipHosts = (run: Run): boolean => run.allowed.skipsAbsent === true || isRenewal(run) || isRepair(run);

@@ -6,7 +6,7 @@ import { formatList } from '../base/format.ts';
 import { t } from '../base/language.ts';
 import type { Setting } from '../etcd/setting.ts';
 import { getDefaultCompaction } from '../runtimes/settings.ts';
-import { postponesOtherWork } from './allowed.ts';
+import { skipsUnrelatedWork } from './allowed.ts';
 import { type Findings, note } from './finding.ts';
 import type { Action } from './types.ts';
 import type { ClusterView, HostView } from './view.ts';
@@ -21,13 +21,13 @@ const keepsHistory = ({ hasStarted, current }: HostView): boolean =>
  * this flag. The next replay adds it.
  */
 export const isCompactionLeftOut = ({ input }: ClusterView, view: HostView, [flag]: Setting): boolean =>
-  postponesOtherWork(input) &&
+  skipsUnrelatedWork(input) &&
   keepsHistory(view) &&
   getDefaultCompaction(input.profile).some(([each]) => each === flag);
 
 /** Notes the members on which this plan turns on auto-compaction by rewriting their files. */
 export function noteCompaction({ input, hosts }: ClusterView, actions: readonly Action[]): Findings {
-  if (postponesOtherWork(input) || getDefaultCompaction(input.profile).length === 0) return [];
+  if (skipsUnrelatedWork(input) || getDefaultCompaction(input.profile).length === 0) return [];
   const views = hosts.filter(
     (view) => keepsHistory(view) && actions.some(({ kind, host }) => kind === 'files' && host === view.name),
   );

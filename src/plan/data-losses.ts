@@ -91,9 +91,9 @@ export function listDataToRead(input: PlanInput, plan: Plan, restored?: Restored
 /** A member that gets new data in a new folder leaves its old data where it is. */
 function listDataLeftBehind(view: HostView): (DataFolder | UnreadData)[] {
   // `current` is the host's present configuration.
-  const { name: host, returns: replacesFormerMember, current, layout } = view;
+  const { name: host, isReturningHost, current, layout } = view;
   const from = current?.ETCD_DATA_DIR;
-  if (!replacesFormerMember || from === undefined || from === layout.dataDir) return [];
+  if (!isReturningHost || from === undefined || from === layout.dataDir) return [];
   const missing = listMissingFormerDisks(view);
   if (missing.length === 0) return [{ host, from }];
   const problem = t`Its disk is not mounted at ${formatList(missing)}.`;
@@ -161,7 +161,8 @@ function adviseStart(cluster: ClusterView, readable: readonly ReadData[]): Findi
   const voters = listPresentVoters(cluster);
   // A member can start only on a host that had it before, and needs its write-ahead log.
   const hostsThatCannotStart = hosts.filter(
-    ({ returns: hadMember, facts, layout }) => !hadMember || !facts.dataDirs[layout.walDir ?? layout.dataDir]?.hasWal,
+    ({ isReturningHost, facts, layout }) =>
+      !isReturningHost || !facts.dataDirs[layout.walDir ?? layout.dataDir]?.hasWal,
   );
   const usableData = readable.filter(
     ({ host }) => voters.includes(host) && hostsThatCannotStart.every(({ name }) => name !== host),

@@ -50,18 +50,18 @@ export function isPackageDefault(process: EtcdProcess): boolean {
 export function canStop(view: HostView, process: EtcdProcess): boolean {
   if (getServiceName(process) !== undefined) return isPackageDefault(process) || view.takeOver;
   // A process without a service can be stopped only if it is the pod of this cluster's former member.
-  const replacesFormerMember = view.returns;
+  const replacesFormerMember = view.isReturningHost;
   const isRunByKubelet = view.runtime.hasAgent;
   return replacesFormerMember && isRunByKubelet && process.dataDir === view.layout.dataDir;
 }
 
 /**
- * Whether the host's earlier member of this cluster must be stopped before the host gets new data (`returns`). A
- * removed member exits by itself, and its service manager starts it again and again. If its data were moved aside
+ * Whether the host's earlier member of this cluster must be stopped before the host gets new data (`isReturningHost`).
+ * A removed member exits by itself, and its service manager starts it again and again. If its data were moved aside
  * meanwhile, it would write new data under its old identity.
  */
 export const mustStopFormerMember = (view: HostView): boolean =>
-  view.returns && (view.formerService !== undefined || view.runtime.isStarted(view));
+  view.isReturningHost && (view.formerService !== undefined || view.runtime.isStarted(view));
 
 /** Whether the folder is the member's data or WAL directory, or lies inside one. */
 export const isConflicting = ({ layout }: HostView, folder: string): boolean =>

@@ -46,7 +46,7 @@ export function listOldHosts(cluster: ClusterView, view: HostView): string[] {
   return unique(listUrlHosts([...listeners, ...peerUrls, ...clientUrls])).filter((each) => !wantedHosts.includes(each));
 }
 
-export function isMoving(cluster: ClusterView, view: HostView): boolean {
+export function isChangingAddress(cluster: ClusterView, view: HostView): boolean {
   const entry = findEntry(cluster, view);
   return (entry !== undefined && hasOldPeerUrl(entry, view)) || listOldHosts(cluster, view).length > 0;
 }
@@ -60,7 +60,7 @@ export function listKeptAddresses(cluster: ClusterView, view: HostView): string[
   // `isMidMove`: a member change runs during an unfinished move, so peers are on both networks. The certificates need
   // every address from which the host would connect to them (`sources`).
   if (input.allowed.isMidMove) return unique(Object.values(view.facts.sources ?? {}).map(normalizeIp));
-  if (!isMove(input) || !hosts.some((each) => isMoving(cluster, each))) return [];
+  if (!isMove(input) || !hosts.some((each) => isChangingAddress(cluster, each))) return [];
   const addressesInCertificate =
     inspectFile(input, view.facts.files[view.layout.certificates.peer.cert])?.ipAddresses ?? [];
   return unique([...listOldHosts(cluster, view), ...addressesInCertificate.map(normalizeIp)])

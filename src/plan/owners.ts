@@ -62,12 +62,12 @@ export function planOwners(view: HostView): { actions: Action[]; restart: string
 }
 
 /**
- * Whether the host has, or had (`returns`), a member of this cluster whose files should belong to the etcd user. That
- * excludes the local sandbox, a pod, which runs as root, and an adopted member (`former`), whose data changes owner
- * with its conversion.
+ * Whether the host has, or had (`isReturningHost`), a member of this cluster whose files should belong to the etcd
+ * user. That excludes the local sandbox, a pod, which runs as root, and an adopted member (`former`), whose data
+ * changes owner with its conversion.
  */
-const belongsToEtcdUser = ({ layout, runtime, isOurs, returns, former }: HostView): boolean =>
-  layout.kind !== 'embedded' && !runtime.runsImage && former === undefined && (isOurs || returns);
+const belongsToEtcdUser = ({ layout, runtime, isOurs, isReturningHost, former }: HostView): boolean =>
+  layout.kind !== 'embedded' && !runtime.runsImage && former === undefined && (isOurs || isReturningHost);
 
 const findFiles = ({ facts }: HostView, paths: readonly (string | undefined)[]): FileFact[] =>
   paths.flatMap((path) => facts.files[path ?? ''] ?? []).filter(({ unreadable }) => !unreadable);

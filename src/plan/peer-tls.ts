@@ -15,7 +15,7 @@ import { type EtcdMember, formatMemberId } from '../etcd/members.ts';
 import { isHttp, toHttps } from '../etcd/peer-tls.ts';
 import { planAction } from './action.ts';
 import { canServeWithoutTls } from './adopted.ts';
-import { isRenewal, postponesOtherWork } from './allowed.ts';
+import { isRenewal, skipsUnrelatedWork } from './allowed.ts';
 import type { Findings } from './finding.ts';
 import { note } from './finding.ts';
 import { buildFilesAction } from './host-actions.ts';
@@ -29,7 +29,7 @@ import type { ClusterView, HostView } from './view.ts';
  * whole profile) while the cluster is being adopted.
  */
 export const canChangePeerUrls = (input: PlanInput): boolean =>
-  input.allowed.peerUrls === 'https' || (canServeWithoutTls(input.state) && !postponesOtherWork(input));
+  input.allowed.peerUrls === 'https' || (canServeWithoutTls(input.state) && !skipsUnrelatedWork(input));
 
 /**
  * The member's entry in the cluster's list, if its peer URL is still http and this run may change it. Without a quorum,

@@ -3,7 +3,7 @@
 import { formatList, pluralize } from '../base/format.ts';
 import { t } from '../base/language.ts';
 import { planAction } from './action.ts';
-import { isMove, postponesOtherWork } from './allowed.ts';
+import { isMove, skipsUnrelatedWork } from './allowed.ts';
 import { checkClientCertificates, checkHostCertificates, type DueLeaf, isDue } from './certificates.ts';
 import type { Findings, PreflightFinding } from './finding.ts';
 import { note, warn } from './finding.ts';
@@ -35,7 +35,7 @@ export function planRequests(cluster: ClusterView): RequestPlan | undefined {
   // Whether the run needs this host's certificates. The CA may take weeks to sign a renewal, and members must be able
   // to join or leave meanwhile. So an operation that does only its own work needs just those of joining hosts, unless
   // it moves all members to new addresses.
-  const isNeeded = (host: string) => !postponesOtherWork(input) || isMove(input) || joining?.includes(host) === true;
+  const isNeeded = (host: string) => !skipsUnrelatedWork(input) || isMove(input) || joining?.includes(host) === true;
   // The controller is this computer, which stores the clients' certificates.
   const clients = isNeeded('controller') ? checkClientCertificates(cluster).filter(isDue) : [];
   const neededHostLeaves = [...dueByHost].flatMap(([host, leaves]) => (isNeeded(host) ? leaves : []));

@@ -13,7 +13,7 @@ import { formatCaPlace, hasOwnAuthority } from '../profile/authority.ts';
 import { planAction } from './action.ts';
 import { isTrustUpdateOnly } from './adopted.ts';
 import { planAdoptedTrust } from './adopted-trust.ts';
-import { isRenewal, postponesOtherWork } from './allowed.ts';
+import { isRenewal, skipsUnrelatedWork } from './allowed.ts';
 import { mergeResolvedArchives } from './archive-actions.ts';
 import { checkHostCertificates, isDue } from './certificates.ts';
 import { planClients } from './client-actions.ts';
@@ -245,7 +245,7 @@ function planController(cluster: ClusterView, requests: RequestPlan | undefined)
   const missingCas = anchors.filter((anchor) => input.state.ca[anchor] === undefined);
   // An adopted cluster without TLS gets its CA when its members are converted, and an operation that does only its own
   // work leaves that to a replay. `former` marks a member that still has its original setup.
-  if (missingCas.length > 0 && postponesOtherWork(input) && cluster.hosts.some(({ former }) => former)) return [];
+  if (missingCas.length > 0 && skipsUnrelatedWork(input) && cluster.hosts.some(({ former }) => former)) return [];
   const clientActions = requests?.controllerActions ?? planClients(cluster);
   if (missingCas.length === 0) return clientActions;
   if (!hasOwnCa) {
@@ -287,7 +287,7 @@ function describeNewCas(anchors: readonly string[], parent: string | undefined):
  */
 const createHostFilter = ({ input, hosts }: ClusterView) => {
   const { allowed } = input;
-  const hasUnconvertedMembers = postponesOtherWork(input) && hosts.some(({ former }) => former !== undefined);
+  const hasUnconvertedMembers = skipsUnrelatedWork(input) && hosts.some(({ former }) => former !== undefined);
   const touchesOnlyJoiningHosts = hasUnconvertedMembers || allowed.isMidMove;
   return ({ name }: HostView): boolean => !touchesOnlyJoiningHosts || allowed.joining?.includes(name) === true;
 };

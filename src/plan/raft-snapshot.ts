@@ -7,7 +7,7 @@ import { posix } from 'node:path';
 import { t } from '../base/language.ts';
 import { getMinorVersion } from '../etcd/versions.ts';
 import { planAction } from './action.ts';
-import { isRenewal, postponesOtherWork } from './allowed.ts';
+import { isRenewal, skipsUnrelatedWork } from './allowed.ts';
 import { findVersionChange } from './archive-actions.ts';
 import type { Action } from './types.ts';
 import type { ClusterView } from './view.ts';
@@ -27,7 +27,7 @@ export function planRaftSnapshot({ hosts, input, state }: ClusterView): Action[]
   });
   const [first] = upgradedHosts;
   // Renewals and narrow operations, such as a member change, upgrade no member.
-  if (first === undefined || state !== 'running' || isRenewal(input) || postponesOtherWork(input)) return [];
+  if (first === undefined || state !== 'running' || isRenewal(input) || skipsUnrelatedWork(input)) return [];
   return planAction('raft-snapshot', first.name, {
     title: t`clear any requests from etcd 3.4 out of the Raft log`,
     why: t`etcd 3.6 does not start with them. If there are any, empty requests make the members write a Raft snapshot. That changes no data, but can take a few minutes.`,

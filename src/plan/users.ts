@@ -81,8 +81,9 @@ function findChange(cluster: ClusterView): { steps: UserStep[]; switches?: 'on' 
   }
   const steps = listUserSteps(wantedUsers, presentUsers ?? { users: {}, roles: {} }, {
     isOn: presentUsers !== undefined && !pausesUsers(cluster),
-    // `off` lists members that are down or skipped. The run's profile may lack them, so no user is removed then.
-    removes: allowed.off === undefined,
+    // `absentMembers` lists members that are down or skipped. The run's profile may lack them, so no user is removed
+    // then.
+    removes: allowed.absentMembers === undefined,
   });
   return steps.length === 0 ? undefined : { steps, ...(!presentUsers && { switches: 'on' }) };
 }

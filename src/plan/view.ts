@@ -52,7 +52,7 @@ export interface HostView extends RuntimeHost, Program {
   reportedVersion?: string | undefined;
   /**
    * The run may stop another etcd on the host and move its data aside: the user passed `--take-over`, or the host
-   * `returns`.
+   * is returning (`isReturningHost`).
    */
   takeOver: boolean;
   /**
@@ -60,7 +60,7 @@ export interface HostView extends RuntimeHost, Program {
    */
   newcomer: boolean;
   /** The host is a `newcomer` that had a member of this cluster before, which its service may still start. */
-  returns: boolean;
+  isReturningHost: boolean;
   /** The service of that earlier member, if its name differs from the cluster's service name. */
   formerService?: string;
   /** Scheme of the peer listener in this round. Default: https. */
@@ -216,7 +216,7 @@ function buildHostView(
     isUnconfigured && hasCertificateFrom(input, facts, layout, issuers);
   const isOurs =
     (isConfigured && !newcomer) || former !== undefined || isControlPlane || isRecognizedByCertificate(cas);
-  const returns = newcomer && (isConfigured || isAdoptedHost);
+  const isReturningHost = newcomer && (isConfigured || isAdoptedHost);
 
   // The settings that the member has on the host now, as ETCD_* variables.
   const current = former ? toVariables(former.settings) : configuration?.variables;
@@ -250,9 +250,10 @@ function buildHostView(
     // Embedded members share one machine with any other etcd; conflicts show in the check of ports.
     foreign: embedded ? [] : facts.etcdProcesses.filter((each) => each !== process),
     newcomer,
-    returns,
-    formerService: returns && adoptedMember?.service !== layout.serviceName ? adoptedMember?.service : undefined,
-    takeOver: input.takeOver.includes(host.name) || returns,
+    isReturningHost,
+    formerService:
+      isReturningHost && adoptedMember?.service !== layout.serviceName ? adoptedMember?.service : undefined,
+    takeOver: input.takeOver.includes(host.name) || isReturningHost,
     disks: embedded ? [] : listDisks(facts, layout),
   };
 }

@@ -36,7 +36,7 @@ import { updateProposedValidity } from './validity.ts';
 
 /** Starts a new wizard or continues a draft. */
 export function startWizard(context: WizardContext = { takenNames: [] }, draft?: WizardDraft): WizardState {
-  const first = context.isGuided ? 'hosts' : (QUESTIONS[0]?.id ?? 'review');
+  const first = context.asksEssentialsOnly ? 'hosts' : (QUESTIONS[0]?.id ?? 'review');
   const fresh: WizardDraft = { version: 1, answers: {}, answered: [], typed: {}, current: first };
   const { answered, typed, current, editing = false, proposal, ...restOfDraft } = draft ?? fresh;
   // The CA on this machine and access to etcd's releases are checked again at each start.
@@ -203,9 +203,9 @@ function undoIncompleteEdit(state: WizardState): WizardState {
 
 function back(state: WizardState): WizardState {
   const clearedState = clearError(state);
-  const { isGuided } = state.context;
+  const { asksEssentialsOnly } = state.context;
   // The draft of a cloned cluster starts in edit mode without hosts, and then has no page to return to.
-  if (state.editing && isGuided)
+  if (state.editing && asksEssentialsOnly)
     return state.answers.hosts === undefined ? clearedState : endEdit(undoIncompleteEdit(clearedState));
   // An edit returns to the review only if no question is open. Otherwise it goes to the previous question.
   if (state.editing && findOpenQuestion(state) === undefined) return endEdit(clearedState);

@@ -36,7 +36,7 @@ const isSkipped = ({ id, isGenerated }: Question, { answers, answered }: WizardS
 /** The questions that "next" and "back" move through. */
 export function listSequence(state: WizardState): Question[] {
   const asked = listAskedQuestions(state.answers);
-  if (!state.context.isGuided) return asked;
+  if (!state.context.asksEssentialsOnly) return asked;
   const isShown = (each: Question) => (each.step === 'authority' && !isSkipped(each, state)) || needsUser(each, state);
   return [
     ...FIRST_QUESTIONS.flatMap((id) => asked.find((each) => each.id === id) ?? []),
@@ -48,7 +48,7 @@ export function listSequence(state: WizardState): Question[] {
 export function needsUser(question: Question, { context, answers, answered, typed }: WizardState): boolean {
   if (question.kind === 'review' || answered.includes(question.id)) return false;
   const hasUnacceptedText = typed[question.id] !== undefined;
-  if (!context.isGuided || hasUnacceptedText) return true;
+  if (!context.asksEssentialsOnly || hasUnacceptedText) return true;
   // Every detail of an existing CA or of Vault needs a decision, except names that the wizard generates.
   const isCaDetail = question.step === 'authority' && question.id !== 'caSource';
   if (isCaDetail && !question.isGenerated?.(answers)) return true;
@@ -59,7 +59,7 @@ export function needsUser(question: Question, { context, answers, answered, type
 /** In the guided wizard, answers every open question with its default. Otherwise it changes nothing. */
 export function acceptDefaults(state: WizardState): Pick<WizardState, 'answers' | 'answered'> {
   const { context, answers, answered } = state;
-  if (!context.isGuided) return { answers, answered };
+  if (!context.asksEssentialsOnly) return { answers, answered };
   const isOpen = (question: Question, given: Answers): boolean =>
     question.kind !== 'review' && !answered.includes(question.id) && isAsked(question, given);
   const all = applyOnlyChoices(addDefaults(answers, isOpen, context));

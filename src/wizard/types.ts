@@ -242,7 +242,7 @@ export interface WizardContext {
    * Only hosts, topology and CA are asked about. Every other question keeps its default until the user changes it in
    * the review.
    */
-  isGuided?: true;
+  asksEssentialsOnly?: true;
   /** The answers come from a script, which expects the questions of earlier releases. */
   isPiped?: boolean;
   /** Answers that cannot be changed any more. */

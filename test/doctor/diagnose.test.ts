@@ -21,7 +21,7 @@ const symptom = (id: string, candidates: string[], rest: object = {}): Symptom =
   id: id as SymptomId,
   example: id,
   meaning: 'something',
-  patterns: [{ match: new RegExp(`\\b${id}\\b`), certainty: 'proved', blames: 'nobody' }],
+  patterns: [{ match: new RegExp(`\\b${id}\\b`), certainty: 'proved', blames: 'unknown' }],
   candidates: candidates as CauseId[],
   decide: [`what decides ${id}`],
   ...rest,
@@ -50,7 +50,7 @@ it('takes the title of what was seen, with its values, in place of the cause’s
 
 describe('diagnose with gathered facts', () => {
   const line = (id: string, certainty: 'likely' | 'possible', rest: object = {}) =>
-    cause(id, { patterns: [{ match: new RegExp(id), certainty, blames: 'other' }], ...rest });
+    cause(id, { patterns: [{ match: new RegExp(id), certainty, blames: 'other-end' }], ...rest });
   const fact = cause('fact', {
     patterns: [],
     checks: [() => ({ hosts: ['pi3', '127.0.0.1'], text: 'seen in its file' })],

@@ -41,7 +41,7 @@ it('a verification records the members', async () => {
 it('a verification fails for a member that the profile does not have, unless it is known to be off', async () => {
   addStranger();
   expect(await verify()).toMatchSnapshot();
-  expect(await verify({ off: ['pi3'] })).toMatchSnapshot();
+  expect(await verify({ absentMembers: ['pi3'] })).toMatchSnapshot();
 });
 
 it('a verification needs a client certificate', async () => {

@@ -58,7 +58,7 @@ describe('announced scripts', () => {
     onTestFinished(use());
     const failing = 'printf "[%s]" "$@" >&2; exit 3';
     const { transport, run, listAttempts, waitForExit } = open([failing, 'echo last']);
-    transport.announce([{ script: BOOT, loads: 'cat' }]);
+    transport.announce([{ script: BOOT, loadedScript: 'cat' }]);
     const bytes = Buffer.from([0, 255, 10, 200]);
     const results = await Promise.all([
       run(failing, { args: [" it's \\ ", ''], input: Buffer.alloc(100_000, '1 0 0\n') }),

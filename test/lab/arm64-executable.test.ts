@@ -36,7 +36,7 @@ describe.skipIf((labObstacle() ?? arm64Obstacle()) !== undefined)('the arm64 exe
         await screen.type(executable);
         await screen.shows(/❯ New cluster/, 2 * MINUTE);
         await screen.press('Enter');
-        for (const { id, title } of listSequence(startWizard({ takenNames: [], isGuided: true }))) {
+        for (const { id, title } of listSequence(startWizard({ takenNames: [], asksEssentialsOnly: true }))) {
           await screen.shows(new RegExp(title.replace('?', '\\?')), 2 * MINUTE);
           if (id === 'hosts') {
             await screen.paste('pi@10.77.0.11', 'pi@10.77.0.12', 'pi@10.77.0.13');

@@ -29,7 +29,7 @@ describe.each(Object.entries(LOCALES))('in the language %s', (language, LANG) =>
     await screen.type('$EW; echo status $?');
     await shows('New cluster');
     await screen.press('Enter');
-    for (const { id, title } of listSequence(startWizard({ takenNames: [], isGuided: true }))) {
+    for (const { id, title } of listSequence(startWizard({ takenNames: [], asksEssentialsOnly: true }))) {
       await shows(title);
       if (id === 'hosts') {
         await screen.paste('pi@10.77.0.11', 'pi@10.77.0.12', 'pi@10.77.0.13');

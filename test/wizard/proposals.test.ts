@@ -11,7 +11,7 @@ import type { HostAnswer, WizardState } from '../../src/wizard/types.ts';
 import { walk } from './walk.ts';
 
 const THREE = '10.0.0.3, 10.0.0.1, 10.0.0.2';
-const guided = startWizard({ takenNames: ['homelab'], isGuided: true });
+const guided = startWizard({ takenNames: ['homelab'], asksEssentialsOnly: true });
 const add = (text: string) => reduce(guided, { type: 'addHosts', text });
 const fill = (answers: object) => fillWizard({ takenNames: [] }, parsePresetAnswers(Object.entries(answers)).given);
 const probe = (state: WizardState, results: Partial<HostAnswer>[]): WizardState =>

@@ -181,7 +181,7 @@ describe('buildProfile', () => {
   });
 });
 
-const GUIDED: WizardContext = { takenNames: [], isGuided: true };
+const GUIDED: WizardContext = { takenNames: [], asksEssentialsOnly: true };
 const start = (): WizardState => startWizard(GUIDED);
 const withHosts = (): WizardState => play([{ type: 'addHosts', text: THREE }], start());
 

@@ -30,7 +30,7 @@ export function checkCluster(
     title: `${t`Checking`} ${nameTarget(target)}`,
     task: { check: target },
     // The same check with another SSH user. The hosts that are `connected` already keep theirs.
-    withUser:
+    retryAsSshUser:
       typedTarget &&
       ((user, connected) =>
         checkCluster(services, context, { ...typedTarget, ssh: switchUser(typedTarget.ssh, user, connected) }, next)),

@@ -47,8 +47,7 @@ export function showStep(host: GuideHost, step: GuideStep, back: () => void, exi
     const { skipped, ...work } = step;
     showStep(host, work, () => showStep(host, skipped, back));
   } else if (step.kind === 'work') {
-    // `withUser` repeats the work as another SSH user, on the hosts that are not among the `connected` ones.
-    const { withUser } = step;
+    const { retryAsSshUser } = step;
     const fail = (error: unknown) => {
       const { code, message, why = '' } = asWizardError(error);
       if (askAgain !== undefined && (code === 'bad-input' || code === 'usage')) askAgain(`${message} ${why}`);
@@ -57,7 +56,7 @@ export function showStep(host: GuideHost, step: GuideStep, back: () => void, exi
     show(
       <DoctorRun
         {...{ ...step, prompts }}
-        onUser={withUser && ((user, connected) => showStep(host, withUser(user, connected), back, exits))}
+        onUser={retryAsSshUser && ((user, connected) => showStep(host, retryAsSshUser(user, connected), back, exits))}
         onDone={(next) => showStep(host, next, back, { retreat })}
         onFailed={fail}
         onBack={retreat}

@@ -5,7 +5,7 @@
  *
  * In the `GuideContext`, `ssh` is the login of the client's host, and `host` is the same host with its saved address
  * and login. `pasted` is the report on the user's error, and `checked` the step that shows the check of the cluster.
- * `tested` are the settings that were just tested. A step's `withUser` repeats its work with another SSH username.
+ * `tested` are the settings that were just tested.
  */
 
 import { asWizardError } from '../../../src/base/errors.ts';
@@ -26,7 +26,7 @@ export function startGuide(services: DoctorServices, context: GuideContext = {})
   return {
     kind: 'work',
     title: t`Looking for clients`,
-    withUser: ssh ? (user) => startGuide(services, { ...context, ssh: switchUser(ssh, user, []) }) : undefined,
+    retryAsSshUser: ssh ? (user) => startGuide(services, { ...context, ssh: switchUser(ssh, user, []) }) : undefined,
     async run(job) {
       const saved = await services.listClusters();
       // The only saved cluster is assumed, unless an error, a check or a host is given: those are probably about
@@ -321,7 +321,7 @@ function watch(
       }),
   };
   if (ssh)
-    step.withUser = (user, connectedHosts) =>
+    step.retryAsSshUser = (user, connectedHosts) =>
       watch(services, context, { ssh: switchUser(ssh, user, connectedHosts) }, askOtherHosts);
   return step;
 }

@@ -55,7 +55,7 @@ export type GuideStep =
       skipped?: GuideStep;
       run(job: DoctorJob): Promise<GuideStep>;
       /** Repeats the work with another SSH username, on the hosts that are not connected yet. */
-      withUser?: ((user: string, connected: readonly string[]) => GuideStep) | undefined;
+      retryAsSshUser?: ((user: string, connected: readonly string[]) => GuideStep) | undefined;
     }
   /** `next` gets no result if the user stops it. */
   | {

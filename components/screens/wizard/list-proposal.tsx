@@ -121,7 +121,7 @@ function renderBox(candidate: Candidate | undefined) {
 }
 
 function toCells(candidate: Candidate): Cell[] {
-  const { host, addresses, hasOpenAddress: isAddressAmbiguous, reason } = candidate;
+  const { host, addresses, isAddressAmbiguous, reason } = candidate;
   const more = addresses.length > 1 && (isAddressAmbiguous ? warn : dim)(` +${addresses.length - 1}`);
   return [host.name ?? '', line(getShownAddress(candidate), more), dim(reason)];
 }

@@ -48,8 +48,8 @@ export function Wizard(props: WizardProps): ReactNode {
 function WizardQuestions(props: WizardProps & { context: WizardContext; draft: WizardDraft | undefined }): ReactNode {
   const { services, prompts, onCancel, settingsOf, draft } = props;
   const { columns } = useWindowSize();
-  // `isGuided`: only hosts, topology and CA are asked about. The rest keeps its defaults until the user changes them.
-  const context: WizardContext = { ...props.context, isGuided: true };
+  // The essentials are hosts, topology and CA. The rest keeps its defaults until the user changes them.
+  const context: WizardContext = { ...props.context, asksEssentialsOnly: true };
   const { state, setState, dispatch, error, dismissError } = useWizardState(props, () => startWizard(context, draft));
   const [isResumed, setResumed] = useState(draft !== undefined);
   const [isWhyShown, showWhy] = useState(false);

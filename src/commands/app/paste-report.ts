@@ -63,8 +63,8 @@ export async function buildPasteReport(
  * with corrections, unless other lines set its variables.
  */
 function findSettings(text: string): string | undefined {
-  // `knownOnly` reads only the programs of `CLIENTS`, and only connections that clearly go to etcd.
-  if (readClientConfigs(text, { knownOnly: true }).length === 0) return undefined;
+  // `knownClientsOnly` reads only the programs of `CLIENTS`, and only connections that clearly go to etcd.
+  if (readClientConfigs(text, { knownClientsOnly: true }).length === 0) return undefined;
   const command = findEtcdctlCommand(text);
   // The text stays whole if there are ETCDCTL_ variables outside the command.
   return command !== undefined && !/ETCDCTL_\w+=/.test(text.replace(command, '')) ? command : text;

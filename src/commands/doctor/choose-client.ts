@@ -21,7 +21,7 @@ import type { ClusterState } from '../../state/cluster.ts';
 export interface ChosenClient {
   name: string;
   /** The profile does not list this client yet. */
-  isNew: boolean;
+  isMissingFromProfile: boolean;
   identity: Identity;
 }
 
@@ -53,20 +53,20 @@ export async function chooseClient(
   const isProved = currentClient !== undefined && doubt === undefined;
 
   const describeChoice = (name: string): ChosenClient => {
-    const isNew = !clientNames.includes(name);
+    const isMissingFromProfile = !clientNames.includes(name);
     // The user who runs the doctor has all private keys of the cluster anyway.
     const isUserCommand = ownName === undefined && !hasLimitedClients(profile);
     // No consent is needed if the program has proved to be this client or the wizard's. Without proof, that holds only
     // for the user's own command, and for a new client of a program that has no certificate.
     const isEntitled = isProved
       ? [name, wizardClient].includes(currentClient)
-      : isUserCommand || (leaf === undefined && isNew);
+      : isUserCommand || (leaf === undefined && isMissingFromProfile);
     const identity: Identity = {
       name,
       rights: describeRights(profile, name),
       ...(!isEntitled && { doubt: doubt ?? 'borrowed', file }),
     };
-    return { name, isNew, identity };
+    return { name, isMissingFromProfile, identity };
   };
 
   // All clients have the same rights, so one is chosen without asking.

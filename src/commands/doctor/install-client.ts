@@ -174,10 +174,13 @@ export async function prepareInstallation(io: CommandIo, request: InstallRequest
     ...describeChange(test, destination.files, isCaOnly),
     plan: planFiles(test, step, destination, chosenClient?.identity),
     step,
-    addsClient: chosenClient?.isNew === true,
+    addsClient: chosenClient?.isMissingFromProfile === true,
     async install(consent) {
       const context = { access: options.access, job: { ...options, ...consent } };
-      if (chosenClient?.isNew && !(await issueClient(io, loaded, { commonName: chosenClient.name }, context)))
+      if (
+        chosenClient?.isMissingFromProfile &&
+        !(await issueClient(io, loaded, { commonName: chosenClient.name }, context))
+      )
         return false;
       return destination.write((plan, asked) => consent.confirm([...plan, ...rights], asked));
     },

@@ -18,7 +18,7 @@ import { printReport } from './guide-menu.ts';
 import {
   buildDiagnosisEntry,
   buildEndpointsEntry,
-  buildStepEntry,
+  buildGuideEntryWithReport,
   buildTestEntry,
   getMemory,
   inspect,
@@ -69,7 +69,7 @@ function buildSymptomMenu(tools: MenuTools): Menu {
     // Piped answers have no `memory` (what the guide keeps between its steps), and get only the report.
     if (memory === undefined) return { name: id, ...shown, run: async () => printReport(tools, await explain()) };
     const answer = async () => showAnswer(services.doctor, await explain(), memory);
-    return { name: id, ...shown, ...buildStepEntry(tools, answer) };
+    return { name: id, ...shown, ...buildGuideEntryWithReport(tools, answer) };
   };
   const list = async (kind: 'everyday' | 'messages') => (await services.doctor.listSymptoms())[kind].map(toEntry);
   const messages = { isListedOnce: true, entries: () => list('messages') };
@@ -103,7 +103,7 @@ function buildPasteEntry(tools: MenuTools): Pick<PlainMenuEntry, 'run' | 'menu'>
   };
   const memory = getMemory(tools);
   if (memory !== undefined)
-    return buildStepEntry(tools, async () => {
+    return buildGuideEntryWithReport(tools, async () => {
       const pasted = await read();
       return pasted && showAnswer(doctor, pasted, memory);
     });

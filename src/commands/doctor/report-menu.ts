@@ -46,13 +46,16 @@ export function getMemory({ io }: MenuTools): DoctorMemory | undefined {
   return memories.get(io);
 }
 
-export const buildStepEntry = (tools: MenuTools, start: Parameters<typeof buildGuideEntry>[1]) =>
+/** A menu entry that runs the guide from `start`. If the guide checks a cluster, its report and menu follow. */
+export const buildGuideEntryWithReport = (tools: MenuTools, start: Parameters<typeof buildGuideEntry>[1]) =>
   buildGuideEntry({ ...tools, openReport: (checked) => openReport(tools, checked) }, start);
 
 export const buildTestEntry = (tools: MenuTools, context: GuideContext): PlainMenuEntry => ({
   label: t`Test a client`,
   detail: t`with its own settings, on its host`,
-  ...buildStepEntry(tools, () => startGuide(tools.services.doctor, { ...context, memory: getMemory(tools) })),
+  ...buildGuideEntryWithReport(tools, () =>
+    startGuide(tools.services.doctor, { ...context, memory: getMemory(tools) }),
+  ),
 });
 
 /** What can follow a report. An absent action gets no entry. */
@@ -100,14 +103,14 @@ export function buildEndpointsEntry(tools: MenuTools, known: EndpointsTarget): P
 
 /**
  * The menu for a cluster without a profile. `check` inspects it, and `show` prints a report and rebuilds the entries.
- * Their `before` is the report to compare with.
+ * Their `before` is the earlier report that the new one is compared with; it is given after a fix or "Check again".
  * @param pasted the report on the error text that the user started from
  */
 function createEndpointsMenu(tools: MenuTools, pasted?: DoctorReport) {
   const memory = getMemory(tools);
   // After a pasted error, a check continues in the guide, which asks for the failing client if the members are fine.
   const buildGuidedCheck = (target: ClusterTarget) =>
-    buildStepEntry(tools, () => findFault(tools.services.doctor, { pasted, memory }, target));
+    buildGuideEntryWithReport(tools, () => findFault(tools.services.doctor, { pasted, memory }, target));
   let entries: PlainMenuEntry[] = [];
   // `isGuided` marks the target as typed in the guide instead of given as flags, which makes its files optional.
   const check = async (target: EndpointsTarget, before?: DoctorReport) =>
@@ -135,10 +138,10 @@ function createEndpointsMenu(tools: MenuTools, pasted?: DoctorReport) {
             detail: t`continues with the cluster’s profile`,
             ...(pasted ? buildGuidedCheck({ profile }) : buildDiagnosisEntry(tools, profile)),
           };
-    const perform = (work: NonNullable<DoctorReport['repair']>, compareWith?: DoctorReport) => async () => {
+    const perform = (work: NonNullable<DoctorReport['repair']>, beforeWork?: DoctorReport) => async () => {
       const end = await work({ ...(await createJob(tools)), ...createRepairHooks(tools) });
       if (end.outcome === 'declined') tools.prompter.print(t`Nothing was changed.`);
-      else show(target, end.report, compareWith);
+      else show(target, end.report, beforeWork);
     };
     // `keepUnchecked` adds the earlier findings that this check could not test again, so the next comparison has them.
     entries = listReportEntries(tools, report, {
@@ -186,13 +189,18 @@ export function buildDiagnosisEntry(
   const name = isSaved ? cluster : cluster.embedded;
   const pasted = checked?.pasted;
   let report: DoctorReport | undefined;
-  /** The earlier report with which the current one is compared. */
+  /**
+   * The earlier report with which `report` is compared. After a fix, it is the one that led to the fix. After "Check
+   * again", it is the one shown until then, plus the older findings that it could not test.
+   */
   let comparedReport: DoctorReport | undefined;
+  /** Loaded only for a report that offers a recovery. */
+  let recoveryMenu: typeof import('../../features/members/recovery-menu.ts') | undefined;
   /**
    * @param beforeFix after a fix: the report that led to it
    * @param beforeRecheck after "Check again": the report that was shown until then
    */
-  const inspect = async (beforeFix?: DoctorReport, beforeRecheck?: DoctorReport) =>
+  const checkAndShow = async (beforeFix?: DoctorReport, beforeRecheck?: DoctorReport) =>
     show(await diagnose(tools, isSaved ? { profile: name } : cluster, beforeFix), beforeFix, beforeRecheck);
   const show = async (found: DoctorReport, beforeFix?: DoctorReport, beforeRecheck?: DoctorReport) => {
     report = found;
@@ -206,7 +214,6 @@ export function buildDiagnosisEntry(
     recoveryMenu = offersRecovery ? await import('../../features/members/recovery-menu.ts') : undefined;
     if (!offersRecovery) printReport(tools, report);
   };
-  let recoveryMenu: typeof import('../../features/members/recovery-menu.ts') | undefined;
   // After a recovery the report is outdated, and its choices must no longer be offered.
   const close = () => {
     report = undefined;
@@ -216,10 +223,10 @@ export function buildDiagnosisEntry(
     const run = { interaction, emit: createEventPrinter(io), signal: io.signal };
     const operation = before.fix?.operation ?? { kind: 'replay' };
     const result = await (isSaved ? services.operate(name, operation, run) : services.fixEmbedded(operation, run));
-    if (result.outcome !== 'declined') await inspect(noteFixResult(before, result));
+    if (result.outcome !== 'declined') await checkAndShow(noteFixResult(before, result));
   };
   return {
-    run: () => (checked === undefined ? inspect() : show(checked)),
+    run: () => (checked === undefined ? checkAndShow() : show(checked)),
     menu: {
       title: t`Next step`,
       entries: () => {
@@ -230,14 +237,14 @@ export function buildDiagnosisEntry(
         if (shown.recovery !== undefined && recoveryMenu !== undefined)
           return [
             ...recoveryMenu.listRecoveryEntries(tools, name, shown.recovery, {
-              retry: () => inspect(undefined, shown),
+              retry: () => checkAndShow(undefined, shown),
               close,
             }),
             buildEvidenceEntry(tools, shown),
           ];
         return listReportEntries(tools, shown, {
           fix: shown.fix && (() => fix(shown)),
-          checkAgain: () => inspect(undefined, shown),
+          checkAgain: () => checkAndShow(undefined, shown),
           testClient: test,
         });
       },

@@ -64,7 +64,7 @@ export async function runPlainWizard(
     },
   };
   // A guided wizard asks only about hosts, topology and CA. The user can change the other answers in the review.
-  const guidedOptions: PlainWizardOptions = { ...options, context: { ...options.context, isGuided: true } };
+  const guidedOptions: PlainWizardOptions = { ...options, context: { ...options.context, asksEssentialsOnly: true } };
   const answers = await askWizardQuestions(prompter, io.interactive ? guidedOptions : adaptToPipe(options));
   if (answers === undefined) return EXIT.ok;
   const profile = buildProfile(answers);

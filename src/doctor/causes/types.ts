@@ -39,7 +39,7 @@ export interface Detectable {
   /** Narrower faults that a check shared by several causes can report, and that count as this cause. */
   covers?: readonly FaultId[];
   /** Tests for command output, further down in a pasted text, which shows that the fault is over. */
-  ruledOutBy?: readonly Exclusion[];
+  ruledOutByLaterOutput?: readonly Exclusion[];
 }
 
 export interface Cause extends Detectable, Remedy {
@@ -56,7 +56,7 @@ export interface Cause extends Detectable, Remedy {
   /**
    * Events that the user may mention, such as a reboot, each with this cause's rank among the event's consequences (1 is the likeliest).
    */
-  suggestedBy?: Readonly<Partial<Record<UserEvent, number>>>;
+  rankAfterEvent?: Readonly<Partial<Record<UserEvent, number>>>;
   /** Ranks this cause first among a symptom's candidates if the text names a client that typically has it. */
   suggestedByClient?(evidence: Evidence): Suspicion | undefined;
   /** Causes that follow from this one. */
@@ -117,8 +117,8 @@ interface Overrides extends Partial<Remedy> {
 /** A rule that matches single log lines. Named groups become the {values} of title and remedy. */
 export interface Pattern extends Overrides {
   match: RegExp;
-  /** The whole line as printed (default), its message, its inner error, or "message: error" (`text`). */
-  on?: 'line' | 'message' | 'error' | 'text';
+  /** The whole line as printed (default), its message, its inner error, or both as "message: error". */
+  searchIn?: 'line' | 'message' | 'error' | 'message-and-error';
   program?: readonly Program[];
   side?: LogLine['side'];
   port?: LogLine['port'];
@@ -129,10 +129,8 @@ export interface Pattern extends Overrides {
    * client.
    */
   certainty?: Certainty;
-  /**
-   * The host at fault. `printer` (default): the one that logged the line. `other`: the other end. `nobody`: unknown.
-   */
-  blames?: 'printer' | 'other' | 'nobody';
+  /** The host at fault: the one that logged the line (default), or the other end of its connection. */
+  blames?: 'logging-host' | 'other-end' | 'unknown';
   /** Evidence to show before the line: `$1` … are groups, HOST logged the line, REMOTE is the other end. */
   summary?: string;
   /** More {values} for the title and the remedy. */
@@ -243,7 +241,7 @@ export const getStepText = (step: RemedyStep<Command>): Command => (typeof step 
 export const NO_STEPS = 'Nothing.';
 
 /** The consequences of any cause that stops a member or keeps it from starting. */
-export const DOWN = ['member-down', 'service-restarts'] as const;
+export const DOWNTIME_EFFECTS = ['member-down', 'service-restarts'] as const;
 
 export const withDefaults = (defaults: Partial<Pattern>, patterns: readonly Pattern[]): Pattern[] =>
   patterns.map((pattern) => ({ ...defaults, ...pattern }));

@@ -333,7 +333,7 @@ export const etcdIsRunning: Exclusion = (later, ...about) => {
 };
 
 /** Only for errors that end etcd. A running etcd warns about files and connections (`side` is set), and continues. */
-export const endedEtcdIsRunning: Exclusion = (later, suspect, evidence) =>
+export const etcdRunsAfterFatalError: Exclusion = (later, suspect, evidence) =>
   suspect.lines?.every(({ side, level = '' }) => side === undefined && /error|fatal/.test(level))
     ? etcdIsRunning(later, suspect, evidence)
     : undefined;

@@ -70,8 +70,7 @@ export const detectFaultyRelease = (evidence: Evidence): Observation[] =>
         : t`etcd {release} has a known bug; your data and settings are not the cause`,
       ...(fault.leavesDamage && { ...REPLACE_MEMBER }),
       text: [t`etcd ${release} has a known bug: ${fault.harm}`, quoteLine(line)],
-      // `isOwn`: etcd or its client logged the line about what it saw itself.
-      certainty: line.isOwn && isReleaseCertain ? 'proved' : 'likely',
+      certainty: line.isLoggedByEtcd && isReleaseCertain ? 'proved' : 'likely',
       // These fill {release} and {better} in the title and the instructions.
       values: { release, better: findNewestPatch(release) ?? release },
     };

@@ -50,10 +50,10 @@ export function checkNextStart(evidence: Evidence, member: MemberEvidence): Star
 
 /**
  * Returns the text of the first problem that forbids printing a start command: a blocking one, or that another account
- * would run etcd (`isOfUser`). A setting that etcd refuses does not count, because the printed fix corrects it.
+ * would run etcd. A setting that etcd refuses does not count, because the printed fix corrects it.
  */
 export const findHarm = (problems: readonly StartProblem[]): string | undefined =>
-  problems.find((each) => each.isOfUser || (isStop(each) && each.kind !== 'refused'))?.text;
+  problems.find((each) => each.changesAccount || (isStop(each) && each.kind !== 'refused'))?.text;
 
 /**
  * Advises on a problem that editing a file does not solve: a variable that systemd sets, or a setting that only the

@@ -131,7 +131,7 @@ interface Decision {
    * Set if the fault lies with the member that logged the line, which cannot resolve the names. Otherwise the remote
    * host is blamed.
    */
-  blames?: 'printer';
+  blames?: 'logging-host';
 }
 
 /** @returns undefined if another rule knows the reason */
@@ -142,7 +142,7 @@ function decideCause(refusal: NameRefusal, shared: ReadonlySet<string>): Decisio
     const hasAddress = names.some((name) => isIpAddress(name) && !isLoopback(name));
     // etcd resolves the names only after comparing the addresses, so DNS matters only if the certificate has none.
     return isLookup && !hasAddress
-      ? { id: 'peer-source-not-in-san', certainty: 'likely', blames: 'printer' }
+      ? { id: 'peer-source-not-in-san', certainty: 'likely', blames: 'logging-host' }
       : { id: 'peer-source-not-in-san' };
   }
   // The certificate has the name with a trailing dot, which another rule reports.
@@ -175,7 +175,7 @@ export function matchRefusedNames(lines: readonly LogLine[], evidence: Evidence)
     const verdict = decideCause(refusal, shared);
     if (verdict === undefined) return [];
     const { host, remote } = refusal.line;
-    return [{ refusal, verdict, host: verdict.blames === 'printer' ? host : remote }];
+    return [{ refusal, verdict, host: verdict.blames === 'logging-host' ? host : remote }];
   });
   return [...groupBy(decided, ({ verdict, host }) => `${verdict.id} ${host}`).values()].flatMap((group) => {
     const [first] = group;
@@ -184,8 +184,7 @@ export function matchRefusedNames(lines: readonly LogLine[], evidence: Evidence)
     const isStated = verdict.certainty === undefined;
     return {
       id: verdict.id,
-      // `isOwn`: etcd or its client logged the line about what it saw itself.
-      certainty: isStated && group.some(({ refusal: { line } }) => line.isOwn) ? 'proved' : 'likely',
+      certainty: isStated && group.some(({ refusal: { line } }) => line.isLoggedByEtcd) ? 'proved' : 'likely',
       // A decisive finding is listed first, even if it is not proved.
       ...(isStated && { isDecisive: true }),
       ...(verdict.id === 'peer-san-missing' && isForLoopbackOnly(refusal) && { remedy: FOR_LOOPBACK_ONLY }),

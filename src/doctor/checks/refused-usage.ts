@@ -81,10 +81,10 @@ function findPresenters(line: LogLine, lines: Lines): readonly Decision[] {
 export const buildUsagePatterns = (presenter: Presenter): Pattern[] =>
   (['proved', 'likely', 'possible'] as const).map((certainty) => ({
     match: INCOMPATIBLE_USAGE,
-    on: 'error',
+    searchIn: 'error',
     certainty,
     // The gateway is part of the member that logged the refusal (the "printer").
-    blames: presenter === 'gateway' ? 'printer' : 'other',
+    blames: presenter === 'gateway' ? 'logging-host' : 'other-end',
     when: (line, _match, lines) =>
       findPresenters(line, lines).some(
         ([candidate, candidateCertainty]) => candidate === presenter && candidateCertainty === certainty,

@@ -160,7 +160,7 @@ export type Doubt = 'access' | 'additions' | 'container' | 'everything';
 export interface Affected {
   id: string;
   /** It is the connection for which the edits are meant. */
-  isOwn: boolean;
+  isEditTarget: boolean;
   /** Its name for a list, in quotes and with its line. */
   name?: string;
   /** In place of a name, for what the doctor cannot see. */

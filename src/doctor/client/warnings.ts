@@ -18,7 +18,7 @@ const describeOthers = (names: readonly string[]): string =>
  */
 export function listWarnings(own: readonly ClientConfig[], edits: readonly Edit[]): string[] {
   const affected = own.flatMap((config) => config.listAffected(edits));
-  const intended = new Set(affected.filter(({ isOwn }) => isOwn).map(({ id }) => id));
+  const intended = new Set(affected.filter(({ isEditTarget }) => isEditTarget).map(({ id }) => id));
   const others = affected.filter(({ id }) => !intended.has(id));
   const names = others.flatMap(({ name }) => name ?? []);
   if (names.length > 0) return [describeOthers(names)];

@@ -12,12 +12,12 @@ type Context = Pick<Evidence, 'userContext'>;
 export const quoteStatement = ({ quote }: UserStatement): string => t`You wrote: "${quote}"`;
 
 /** Quotes the user's sentences about events that lead to the cause. */
-export const listSupport = ({ suggestedBy = {} }: Cause, { userContext = [] }: Context): string[] =>
-  userContext.filter(({ event }) => event in suggestedBy).map(quoteStatement);
+export const listSupport = ({ rankAfterEvent = {} }: Cause, { userContext = [] }: Context): string[] =>
+  userContext.filter(({ event }) => event in rankAfterEvent).map(quoteStatement);
 
 /** The cause's best (lowest) rank for any event that the user mentions; undefined if no such event suggests it. */
 export function findSupportRank(cause: Cause | undefined, { userContext = [] }: Context): number | undefined {
-  const ranks = userContext.flatMap(({ event }) => cause?.suggestedBy?.[event] ?? []);
+  const ranks = userContext.flatMap(({ event }) => cause?.rankAfterEvent?.[event] ?? []);
   return ranks.length === 0 ? undefined : Math.min(...ranks);
 }
 
@@ -30,7 +30,9 @@ export function suggestCauses(causes: readonly Cause[], { userContext = [] }: Co
   const mentionedEvents = DECISIVE_EVENTS.filter((event) => userContext.some((each) => each.event === event));
   const listCausesByRank = (event: UserEvent): CauseId[] =>
     causes
-      .flatMap(({ id, suggestedBy }) => (suggestedBy?.[event] === undefined ? [] : { id, rank: suggestedBy[event] }))
+      .flatMap(({ id, rankAfterEvent }) =>
+        rankAfterEvent?.[event] === undefined ? [] : { id, rank: rankAfterEvent[event] },
+      )
       .toSorted((a, b) => a.rank - b.rank)
       .map(({ id }) => id);
   const ids = mentionedEvents.flatMap(listCausesByRank);

@@ -17,7 +17,7 @@ import { findCause } from './finding.ts';
  * @returns what the text shows instead; undefined if the match stands
  */
 export function findContradiction(
-  { ruledOutBy = [], blocksRequests }: Pick<Cause, 'ruledOutBy' | 'blocksRequests'>,
+  { ruledOutByLaterOutput = [], blocksRequests }: Pick<Cause, 'ruledOutByLaterOutput' | 'blocksRequests'>,
   suspect: RuleMatch,
   evidence: Evidence,
   lines: readonly LogLine[] = [],
@@ -27,7 +27,7 @@ export function findContradiction(
   if (answer !== undefined) return answer;
   const laterOutput = listLater(suspect, evidence, lines);
   if (laterOutput.length === 0) return undefined;
-  return [...ruledOutBy, clientIsServed]
+  return [...ruledOutByLaterOutput, clientIsServed]
     .map((rule) => rule(laterOutput, suspect, evidence))
     .find((contradiction) => contradiction !== undefined);
 }

@@ -56,9 +56,10 @@ export function applyPattern(rule: Pattern, lines: readonly LogLine[]): Omit<Rul
  */
 const isOwnStatement = (rule: Pattern, line: LogLine): boolean =>
   rule.certainty === 'proved' &&
-  line.isOwn === true &&
+  line.isLoggedByEtcd === true &&
   // The pattern must match the message or the error, not just another field of the line.
-  ((rule.on ?? 'line') !== 'line' || rule.match.test(selectText({ ...rule, on: 'text' }, line)));
+  ((rule.searchIn ?? 'line') !== 'line' ||
+    rule.match.test(selectText({ ...rule, searchIn: 'message-and-error' }, line)));
 
 function matchLine(rule: Pattern, line: LogLine, lines: readonly LogLine[]): RegExpExecArray | null {
   // A line of an unknown program can match rules of any program.
@@ -83,10 +84,10 @@ function matchMessage(pattern: RegExp, text: string): RegExpExecArray | null {
   return isName ? pattern.exec(text.replace(SETTING_NAME, (name) => '-'.repeat(name.length))) : match;
 }
 
-function selectText({ on = 'line' }: Pattern, line: LogLine): string {
-  if (on === 'line') return toPlainText(line);
-  if (on === 'message') return line.message;
-  if (on === 'text')
+function selectText({ searchIn = 'line' }: Pattern, line: LogLine): string {
+  if (searchIn === 'line') return toPlainText(line);
+  if (searchIn === 'message') return line.message;
+  if (searchIn === 'message-and-error')
     return line.error === '' || line.message.includes(line.error) ? line.message : `${line.message}: ${line.error}`;
   return line.error;
 }
@@ -106,8 +107,8 @@ function toPlainText(line: LogLine): string {
 }
 
 function listBlamedHosts(rule: Pattern, line: LogLine): string[] {
-  if (rule.blames === 'nobody') return [];
-  const host = rule.blames === 'other' ? line.remote : line.host;
+  if (rule.blames === 'unknown') return [];
+  const host = rule.blames === 'other-end' ? line.remote : line.host;
   return host === undefined ? [] : [host];
 }
 

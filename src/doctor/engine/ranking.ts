@@ -110,7 +110,7 @@ export function listFatalCauses(
   const isFatal = (each: RuleMatch): boolean =>
     each.certainty === 'proved' &&
     (hasFatalLine(each) || isRootOf(causes, each.id, 'member-down')) &&
-    each.lines?.some(({ host = '', isOwn }) => isOwn && stopped.includes(host)) === true;
+    each.lines?.some(({ host = '', isLoggedByEtcd }) => isLoggedByEtcd && stopped.includes(host)) === true;
   const fatalMatches = ruleMatches.filter(isFatal);
   const getLastTime = ({ lines = [] }: RuleMatch): number =>
     lines.reduce((last, { at = 0, lastAt = at }) => Math.max(last, lastAt), 0);

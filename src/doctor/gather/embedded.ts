@@ -50,7 +50,7 @@ export async function gatherEmbedded(folder: string, target: HostTarget): Promis
   const files: MemberEvidence['files'] = {};
   for (const [role, flag] of FILE_FLAGS)
     if (settingOf(flag) !== '') files[role] = await readFileEvidence(resolve(folder, settingOf(flag)));
-  const collector = new LogCollector({ host: target.name, program: 'etcd', tracksLast: true });
+  const collector = new LogCollector({ host: target.name, program: 'etcd', tracksLastOccurrence: true });
   collector.push(log);
   return {
     member: {

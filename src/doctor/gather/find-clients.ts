@@ -31,7 +31,7 @@ export async function findClientFiles(transport: Transport, signal: AbortSignal)
   });
   return records.flatMap(({ key, fields: [file = ''], data }) => {
     if (key !== 'config' || !file.startsWith('/') || cleanLine(file) !== file) return [];
-    const [config] = readClientConfigs(decodeText(data), { fileName: file, knownOnly: true });
+    const [config] = readClientConfigs(decodeText(data), { fileName: file, knownClientsOnly: true });
     return config === undefined ? [] : [{ id: config.program.id, name: config.program.name, file }];
   });
 }

@@ -50,7 +50,7 @@ export function findHostAccess(member: MemberEvidence, context: HostContext): Ho
   // There are no files at all unless the host has both the server's CA and, if one is needed, an accepted pair.
   const prefersClientPair = true;
   const [ca, certificate, key] = findHostFiles(present, cluster, prefersClientPair) ?? [];
-  const [clientPortChain, clientPortCas] = [present.presents.client, present.trusts.client];
+  const [clientPortChain, clientPortCas] = [present.presentedChainByPort.client, present.trustedCasByPort.client];
   const hasCertificate = clientPortChain !== undefined || isFlagOn(member, 'auto-tls');
   const acceptsAnyClient = hasCertificate && clientPortCas === undefined && !isFlagOn(member, 'client-cert-auth');
   if (ca === undefined && !acceptsAnyClient) return undefined;

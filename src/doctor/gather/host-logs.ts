@@ -28,7 +28,7 @@ export function parseLogs(
     (log, index) => !unpackedLogs.slice(0, index).some((newer) => supersedes(newer, log)),
   );
   const lines = currentLogs.flatMap(({ program, text = '' }) => {
-    const collector = new LogCollector({ host, tracksLast: true, program });
+    const collector = new LogCollector({ host, tracksLastOccurrence: true, program });
     const latest = selectLastStarts(text, 1);
     collector.push(isRunning || hasOutcome(latest) ? latest : selectLastStarts(text, 2));
     return collector.end().lines;

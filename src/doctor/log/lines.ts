@@ -28,7 +28,7 @@ export interface LogOrigin {
   /** The present, for a text without times. */
   now?: number;
   /** Also record each line's last occurrence. For logs of a few megabytes. */
-  tracksLast?: boolean;
+  tracksLastOccurrence?: boolean;
 }
 
 /**
@@ -87,7 +87,7 @@ export class LogCollector {
     const knownLine = this.#linesByShape.get(shape);
     if (knownLine !== undefined) {
       this.#repeat(knownLine);
-      if (this.#origin.tracksLast) this.#latestRowByShape.set(shape, row);
+      if (this.#origin.tracksLastOccurrence) this.#latestRowByShape.set(shape, row);
       return;
     }
     if (this.#linesByShape.size >= MAX_LINES || this.#keptCharacters >= MAX_TEXT) {

@@ -55,11 +55,12 @@ export function parseLine(
   );
   const host = origin.host ?? prefix.host;
   const at = parsed.at ?? prefix.at;
-  // `isOwn`: etcd or one of its tools wrote the line, and it needed no translation or typo correction.
-  const isOwn = message === verbatim.message && /^etcd/.test(parsed.program ?? origin.program ?? prefix.program ?? '');
+  // `isLoggedByEtcd`: etcd or one of its tools wrote the line, and it needed no translation or typo correction.
+  const isLoggedByEtcd =
+    message === verbatim.message && /^etcd/.test(parsed.program ?? origin.program ?? prefix.program ?? '');
   const base: LogLine = {
     ...(host !== undefined && { host }),
-    ...(isOwn && { isOwn }),
+    ...(isLoggedByEtcd && { isLoggedByEtcd }),
     program: parsed.program ?? origin.program ?? prefix.program ?? guessProgram(parsed.message, fields),
     ...(parsed.level !== undefined && { level: parsed.level }),
     ...(at !== undefined && { at }),

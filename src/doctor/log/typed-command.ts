@@ -36,9 +36,11 @@ const REMOTE_ADDRESS =
 const ANSWERS_ELSEWHERE = /healthy result from https?:\/\/(?!127\.|localhost|\[::1)/;
 const LISTENS_HERE = /listen[-_]client[-_]urls[= ]\S*(?:127\.|localhost|0\.0\.0\.0)/i;
 
-/** Lists the lines that are etcdctl commands, as opposed to messages of etcd or its tools (`isOwn`) that mention etcdctl. */
+/** Lists the lines that are etcdctl commands, as opposed to messages of etcd or its tools that mention etcdctl. */
 export const listTyped = (lines: readonly LogLine[]): LogLine[] =>
-  lines.filter(({ raw, isOwn }) => COMMAND.test(raw) && (isOwn !== true || raw.startsWith('etcdctl')));
+  lines.filter(
+    ({ raw, isLoggedByEtcd }) => COMMAND.test(raw) && (isLoggedByEtcd !== true || raw.startsWith('etcdctl')),
+  );
 
 /** Whether the text shows an etcdctl command for https, and no CA for it. */
 export const lacksCa = (lines: readonly LogLine[]): boolean =>

@@ -1,7 +1,7 @@
 /**
  * Errors of clients other than etcdctl (Java, Python, Node, Rust, nginx), and of etcd as its own client.
  * A symptom is an error with several possible causes (`candidates`); `decide` tells the user how to find out which.
- * `certainty: 'proved'` is about the symptom only. `blames: 'printer'` means the host that logged the line.
+ * `certainty: 'proved'` is about the symptom only.
  */
 
 import { t } from '../../base/language.ts';
@@ -22,15 +22,15 @@ export const CLIENT_SYMPTOMS: readonly Symptom[] = [
       {
         match:
           /^remote error: tls: (?:bad certificate|unknown certificate|expired certificate|unsupported certificate)/,
-        on: 'error',
+        searchIn: 'error',
         certainty: 'proved',
-        blames: 'printer',
+        blames: 'logging-host',
         when: (line, _match, lines) => isFromGateway(line, lines),
       },
       {
         match: /authentication handshake failed: EOF/,
         certainty: 'proved',
-        blames: 'printer',
+        blames: 'logging-host',
         when: (line, _match, lines) => isFromGateway(line, lines),
       },
     ],
@@ -147,7 +147,7 @@ export const CLIENT_SYMPTOMS: readonly Symptom[] = [
         certainty: 'proved',
       },
     ],
-    ruledOutBy: [clusterIsHealthy],
+    ruledOutByLaterOutput: [clusterIsHealthy],
     isVague: true,
     candidates: ['member-down', ...HANDSHAKE_CAUSES, 'peer-unreachable', 'silent-port', 'proxy-without-http2'],
     rareCauses: CERTIFICATE_CAUSES,

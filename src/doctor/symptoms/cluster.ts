@@ -1,8 +1,7 @@
 /**
  * Clusters that do not form, and symptoms so general that any other one is more precise.
  * A symptom is an error with several possible causes (`candidates`); `decide` tells the user how to find out which.
- * `certainty: 'proved'` is about the symptom only. `blames: 'printer'` means the host that logged the line.
- * `on` selects what a pattern sees: the whole line (the default), its message, or "message: error" ('text').
+ * `certainty: 'proved'` is about the symptom only.
  */
 
 import { t } from '../../base/language.ts';
@@ -56,14 +55,14 @@ export const CLUSTER_SYMPTOMS: readonly Symptom[] = [
       {
         match:
           /failed to publish local member|publish error: |failed to publish .{0,200}request timed out|publish (?:request )?timed out/,
-        on: 'text',
+        searchIn: 'message-and-error',
         certainty: 'proved',
-        blames: 'printer',
+        blames: 'logging-host',
       },
-      { match: START_TIMEOUT, certainty: 'proved', blames: 'printer', when: ifText(hasTlsError) },
+      { match: START_TIMEOUT, certainty: 'proved', blames: 'logging-host', when: ifText(hasTlsError) },
     ],
     checks: [checkDials],
-    ruledOutBy: [clusterIsHealthy],
+    ruledOutByLaterOutput: [clusterIsHealthy],
     candidates: [
       'peer-unreachable',
       'member-down',
@@ -100,19 +99,19 @@ export const CLUSTER_SYMPTOMS: readonly Symptom[] = [
           'got unhealthy result',
           'stepped down to follower since quorum is not active',
         ]),
-        on: 'text',
+        searchIn: 'message-and-error',
         certainty: 'proved',
       },
       // Every start begins with an election, so elections count only if they repeat or produce no leader.
       {
         match: ELECTION,
-        on: 'message',
+        searchIn: 'message',
         certainty: 'proved',
         when: (line, _match, lines) => !isElectionOver(line, lines),
       },
     ],
     checks: [detectMissingQuorum],
-    ruledOutBy: [clusterIsHealthy],
+    ruledOutByLaterOutput: [clusterIsHealthy],
     candidates: ['member-down', 'peer-unreachable', 'slow-disk', 'peer-san-missing', 'wrong-ca', 'cluster-id-mismatch'],
     rareCauses: BETWEEN_MEMBERS,
     decide: [t`Check which members are running and what each one logs about its peers.`],
@@ -139,11 +138,11 @@ export const CLUSTER_SYMPTOMS: readonly Symptom[] = [
           'deactivated endpoint',
           'failed to activate endpoint',
         ]),
-        on: 'text',
+        searchIn: 'message-and-error',
         certainty: 'proved',
       },
     ],
-    ruledOutBy: [clusterIsHealthy],
+    ruledOutByLaterOutput: [clusterIsHealthy],
     candidates: ['member-down', 'host-restarted', 'peer-unreachable', 'slow-disk', 'certificate-expired', 'wrong-ca'],
     rareCauses: BETWEEN_MEMBERS,
     decide: [OTHER_LOGS, t`Check whether that member is running.`],
@@ -160,13 +159,13 @@ export const CLUSTER_SYMPTOMS: readonly Symptom[] = [
           /cannot (?:close|rename) database/,
           /(?:create wal|save snapshot|create snapshot directory|unexpected create snapshot|raft close storage) error/,
         ]),
-        on: 'message',
+        searchIn: 'message',
         certainty: 'proved',
         program: ['etcd'],
-        blames: 'printer',
+        blames: 'logging-host',
       },
     ],
-    ruledOutBy: [clusterIsHealthy],
+    ruledOutByLaterOutput: [clusterIsHealthy],
     candidates: ['disk-full', 'disk-error', 'data-dir-not-writable', 'database-damaged'],
     decide: [
       t`Read the text after "error" on the same line.`,
@@ -192,7 +191,7 @@ export const CLUSTER_SYMPTOMS: readonly Symptom[] = [
           /rate limit(?:er error)? on stream/,
           'receive from snapshot stream',
         ]),
-        on: 'text',
+        searchIn: 'message-and-error',
         certainty: 'proved',
         when: (line, _match, lines) => !isBriefDelay(line, lines),
       },
@@ -241,7 +240,7 @@ export const CLUSTER_SYMPTOMS: readonly Symptom[] = [
         when: ({ side, raw }) => side !== 'acceptor' && !/static Pod hash/.test(raw),
       },
     ],
-    ruledOutBy: [clusterIsHealthy],
+    ruledOutByLaterOutput: [clusterIsHealthy],
     isVague: true,
     candidates: ['member-down', 'peer-unreachable', ...HANDSHAKE_CAUSES, 'proxy-in-environment', 'slow-disk'],
     rareCauses: [...CERTIFICATE_CAUSES, 'silent-port', 'majority-lost'],

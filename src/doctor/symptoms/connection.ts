@@ -1,9 +1,8 @@
 /**
  * Connections that fail or break off: alerts, refusals, silence.
  * A symptom is an error with several possible causes (`candidates`); `decide` tells the user how to find out which.
- * `certainty: 'proved'` is about the symptom only. `blames: 'other'` means the other end, not the host that logged it.
- * `on` is what a pattern is matched against: a line's inner `error`, its `text` ("message: error"), or by default the
- * whole line. `isFromGateway` recognizes the lines of etcd's JSON gateway, which is a client of its own server.
+ * `certainty: 'proved'` is about the symptom only.
+ * `isFromGateway` recognizes the lines of etcd's JSON gateway, which is a client of its own server.
  */
 
 import { t } from '../../base/language.ts';
@@ -36,14 +35,14 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
     patterns: [
       {
         match: BAD_CERTIFICATE_ALERT,
-        on: 'text',
+        searchIn: 'message-and-error',
         certainty: 'proved',
         when: (line) => isAcceptor(line) && !isBetweenPeers(line),
       },
       {
         // An OpenSSL client's alert is not encrypted with the keys that Go expects, so etcd logs this instead.
         match: /local error: tls: bad record MAC/,
-        on: 'text',
+        searchIn: 'message-and-error',
         certainty: 'proved',
         when: (line) => !isBetweenPeers(line),
       },
@@ -71,7 +70,7 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
     patterns: [
       {
         match: BAD_CERTIFICATE_ALERT,
-        on: 'text',
+        searchIn: 'message-and-error',
         certainty: 'proved',
         when: (line) => isAcceptor(line) && isBetweenPeers(line),
       },
@@ -89,7 +88,7 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
     patterns: [
       {
         match: BAD_CERTIFICATE_ALERT,
-        on: 'text',
+        searchIn: 'message-and-error',
         certainty: 'proved',
         when: (line) => !isAcceptor(line) && isBetweenPeers(line),
       },
@@ -105,13 +104,13 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
     patterns: [
       {
         match: BAD_CERTIFICATE_ALERT,
-        on: 'text',
+        searchIn: 'message-and-error',
         certainty: 'proved',
         when: (line, _match, lines) => !isAcceptor(line) && !isBetweenPeers(line) && !isFromGateway(line, lines),
       },
       {
         match: /remote error: tls: (?:unsupported certificate|access denied|handshake failure|unrecognized name)/,
-        on: 'text',
+        searchIn: 'message-and-error',
         certainty: 'proved',
       },
       {
@@ -142,9 +141,11 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
     id: 'unknown-ca-alert',
     example: 'remote error: tls: unknown certificate authority',
     meaning: t`The other end does not trust the presented certificate’s CA; check its log for details.`,
-    patterns: [{ match: /remote error: tls: unknown certificate authority/, on: 'text', certainty: 'proved' }],
+    patterns: [
+      { match: /remote error: tls: unknown certificate authority/, searchIn: 'message-and-error', certainty: 'proved' },
+    ],
     checks: [checkDials],
-    ruledOutBy: [chainIsVerified],
+    ruledOutByLaterOutput: [chainIsVerified],
     candidates: ['wrong-ca', 'ca-same-name-other-key', 'intermediate-missing', 'ca-file-empty', 'client-without-ca'],
     rareCauses: CERTIFICATE_CAUSES,
     decide: [
@@ -157,12 +158,12 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
     example: 'remote error: tls: expired certificate',
     meaning: t`The other end rejected a certificate as expired or not yet valid, according to its own clock.`,
     patterns: [
-      { match: /remote error: tls: expired certificate/, on: 'text', certainty: 'proved' },
+      { match: /remote error: tls: expired certificate/, searchIn: 'message-and-error', certainty: 'proved' },
       { match: /curl: \(60\) SSL certificate verification failed\b|validity check failed/, certainty: 'proved' },
-      { match: DATE_WITHOUT_TIMES, on: 'text', certainty: 'proved', blames: 'other' },
+      { match: DATE_WITHOUT_TIMES, searchIn: 'message-and-error', certainty: 'proved', blames: 'other-end' },
     ],
     checks: [checkDials],
-    ruledOutBy: [certificateIsValid],
+    ruledOutByLaterOutput: [certificateIsValid],
     candidates: ['certificate-expired', 'certificate-not-yet-valid', 'clock-wrong', 'ca-expired'],
     decide: [
       t`Run "openssl x509 -noout -dates -in" on the presented certificate and its CA chain, and "date -u" on both hosts.`,
@@ -188,12 +189,12 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
     patterns: [
       {
         match: /(?:^|: )(?:EOF|unexpected EOF)$|connection reset by peer/,
-        on: 'error',
+        searchIn: 'error',
         certainty: 'proved',
         when: (line) => !isAcceptor(line) && isBetweenPeers(line),
       },
     ],
-    ruledOutBy: [clusterIsHealthy],
+    ruledOutByLaterOutput: [clusterIsHealthy],
     candidates: ['peer-source-not-in-san', 'peer-http-https-mix', 'certificate-revoked', 'client-name-not-allowed'],
     rareCauses: [...CERTIFICATE_CAUSES, 'member-down', 'peer-dials-client-port', 'cluster-id-mismatch'],
     decide: [CHECK_TARGET_LOG],
@@ -206,11 +207,11 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
       {
         match: /connection refused|ECONNREFUSED|Failed to connect to .{1,80} port|actively refused it/i,
         certainty: 'proved',
-        blames: 'other',
+        blames: 'other-end',
       },
     ],
     checks: [checkDials],
-    ruledOutBy: [portIsOpen, clusterIsHealthy],
+    ruledOutByLaterOutput: [portIsOpen, clusterIsHealthy],
     candidates: ['member-down', 'listens-elsewhere', 'service-restarts'],
     rareCauses: ['advertised-client-url-wrong', 'request-wrong'],
     decide: [
@@ -242,7 +243,7 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
       },
     ],
     checks: [checkDials],
-    ruledOutBy: [clusterIsHealthy],
+    ruledOutByLaterOutput: [clusterIsHealthy],
     candidates: [
       'tls-to-http-port',
       'tls-off-despite-files',
@@ -293,12 +294,12 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
       },
       {
         match: /(?:^|: )(?:unexpected )?EOF$/,
-        on: 'error',
+        searchIn: 'error',
         certainty: 'proved',
         when: (line) => !isAcceptor(line) && !isBetweenPeers(line) && !/handshake failed/.test(line.raw),
       },
     ],
-    ruledOutBy: [clusterIsHealthy],
+    ruledOutByLaterOutput: [clusterIsHealthy],
     candidates: [
       'http-to-tls-port',
       'client-without-certificate',

@@ -1,7 +1,6 @@
 /**
  * Errors of a client's TLS handshake that read the same for several faults (`candidates`). `decide` tells the user how
- * to find out which. `certainty: 'proved'` is about the symptom only. `blames: 'printer'` means the host that logged
- * it.
+ * to find out which. `certainty: 'proved'` is about the symptom only.
  */
 
 import { t } from '../../base/language.ts';
@@ -19,7 +18,7 @@ export const HANDSHAKE_SYMPTOMS: readonly Symptom[] = [
     example: 'x509: certificate signed by unknown authority',
     meaning: t`The client cannot chain the server’s certificate to a trusted CA.`,
     patterns: [
-      { match: UNKNOWN_AUTHORITY, on: 'error', certainty: 'proved', when: (line) => !isOfMember(line) },
+      { match: UNKNOWN_AUTHORITY, searchIn: 'error', certainty: 'proved', when: (line) => !isOfMember(line) },
       {
         match: anyCaseOf([
           /unable.to.get.(?:local.issuer.cert|issuer.cert.locally)/,
@@ -56,9 +55,9 @@ export const HANDSHAKE_SYMPTOMS: readonly Symptom[] = [
     patterns: [
       {
         match: UNKNOWN_AUTHORITY,
-        on: 'error',
+        searchIn: 'error',
         certainty: 'proved',
-        blames: 'printer',
+        blames: 'logging-host',
         when: (line, _match, lines) => isRefusedGateway(line, lines),
       },
     ],
@@ -71,7 +70,14 @@ export const HANDSHAKE_SYMPTOMS: readonly Symptom[] = [
     id: 'certificate-required',
     example: 'Received fatal alert: certificate_required',
     meaning: t`The client sent no certificate. Either it has none, or it withholds one from a CA that etcd does not ask for.`,
-    patterns: [{ match: CERTIFICATE_REQUIRED, on: 'text', certainty: 'proved', when: ifText(mayWithholdCertificate) }],
+    patterns: [
+      {
+        match: CERTIFICATE_REQUIRED,
+        searchIn: 'message-and-error',
+        certainty: 'proved',
+        when: ifText(mayWithholdCertificate),
+      },
+    ],
     candidates: ['client-without-certificate', 'wrong-ca'],
     rareCauses: CERTIFICATE_CAUSES,
     decide: [TEST_CONNECTION],

@@ -1,7 +1,7 @@
 /**
  * Catch-all symptoms for errors that no specific rule knows: etcd's crashes, and Go's "tls:" and "x509:" errors.
  * `candidates` are the possible causes, and `decide` tells the user how to find out which. `certainty: 'proved'` is
- * about the symptom only. `blames: 'printer'` means the host that logged the line.
+ * about the symptom only.
  */
 
 import { t } from '../../base/language.ts';
@@ -20,17 +20,17 @@ export const GENERAL_SYMPTOMS: readonly Symptom[] = [
     patterns: [
       {
         match: /./,
-        on: 'message',
+        searchIn: 'message',
         certainty: 'proved',
         program: ['etcd'],
-        blames: 'printer',
+        blames: 'logging-host',
         when: (line) => line.level === 'fatal' && isFromStorageCode(line),
       },
       {
         match: /^(?:panic|fatal error): /,
-        on: 'message',
+        searchIn: 'message',
         certainty: 'proved',
-        blames: 'printer',
+        blames: 'logging-host',
         // Any Go program may panic: the stack frames show which one did.
         when: ({ program }, _match, lines) =>
           program === 'etcd' || lines.some(({ raw }) => /go\.etcd\.io\/|coreos\/etcd\//.test(raw)),
@@ -49,7 +49,9 @@ export const GENERAL_SYMPTOMS: readonly Symptom[] = [
     example: 'tls: unexpected message',
     meaning: t`The two ends disagree on part of the TLS handshake, or a device between them is altering it.`,
     // The lookahead excludes YAML settings, such as "tls: verify: true".
-    patterns: [{ match: /^(?:(?:local|remote) error: )?tls: (?![\w-]+(?::|$))\w/, on: 'error', certainty: 'proved' }],
+    patterns: [
+      { match: /^(?:(?:local|remote) error: )?tls: (?![\w-]+(?::|$))\w/, searchIn: 'error', certainty: 'proved' },
+    ],
     isVague: true,
     candidates: ['proxy-without-http2', 'no-common-version', 'tls-to-http-port'],
     decide: [
@@ -63,7 +65,7 @@ export const GENERAL_SYMPTOMS: readonly Symptom[] = [
     meaning: t`Go rejected a certificate or key; the line gives the reason.`,
     patterns: [
       // The lookahead leaves the error about key usage to the rules that know it.
-      { match: /^x509: (?!certificate specifies an incompatible key usage)\w/, on: 'error', certainty: 'proved' },
+      { match: /^x509: (?!certificate specifies an incompatible key usage)\w/, searchIn: 'error', certainty: 'proved' },
     ],
     isVague: true,
     candidates: ['certificate-not-pem', 'weak-signature', 'key-not-parsable', 'wrong-ca'],

@@ -17,8 +17,8 @@ import ENSURE_USER from './ensure-user.sh';
 const SCRIPTS: Partial<Record<Action['kind'], AnnouncedScript>> = {
   'ensure-user': { script: ENSURE_USER },
   'switch-etcd': { script: SWITCH_SCRIPT },
-  'measure-disk': { script: BOOT, loads: DISK_SCRIPT },
-  files: { script: BOOT, loads: PUT_SCRIPT },
+  'measure-disk': { script: BOOT, loadedScript: DISK_SCRIPT },
+  files: { script: BOOT, loadedScript: PUT_SCRIPT },
 };
 
 export function announceSteps({ transports, service }: ApplyContext, { host, steps, start }: Turn): void {

@@ -25,11 +25,11 @@ export async function setUsers(context: ApplyContext, action: ActionOf<'users'>)
     }
     const presentUsers = await readUsers(client);
     const listSteps = () => {
-      // `allowed.off` lists members that are down or skipped. No user is removed in such a partial run.
+      // No user is removed in a run that leaves out members.
       if (wantedUsers)
         return listUserSteps(wantedUsers, presentUsers, {
           isOn: isAuthOn,
-          removes: operation.allowed.off === undefined,
+          removes: operation.allowed.absentMembers === undefined,
         });
       // The profile wants no users. Existing ones are removed only if etcd-wizard has set them up.
       return isManaged(presentUsers) ? listStepsBack(presentUsers) : [];

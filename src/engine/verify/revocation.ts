@@ -8,7 +8,7 @@ import { listMembers } from '../../etcd/members.ts';
 import type { ClusterTarget } from '../../health/wait.ts';
 import type { Transport } from '../../hosts/transport.ts';
 import { inspectCertificate } from '../../pki/certificate.ts';
-import { isRenewal, postponesOtherWork } from '../../plan/allowed.ts';
+import { isRenewal, skipsUnrelatedWork } from '../../plan/allowed.ts';
 import type { RevokedCertificate } from '../../plan/controller-state.ts';
 import { REVOKED_KEY } from '../../plan/revocation.ts';
 import { readClientCredentials, readMemberAccess } from '../../state/cluster.ts';
@@ -27,7 +27,7 @@ export async function verifyRevocation(
 ): Promise<string[]> {
   const credentials = await state.clients.readRevoked();
   // A renewal, or an operation that does only its own work, does not bring the CRL to all members.
-  if (credentials === undefined || postponesOtherWork(operation) || isRenewal(operation)) return [];
+  if (credentials === undefined || skipsUnrelatedWork(operation) || isRenewal(operation)) return [];
   // This computer still uses the revoked certificate until an external CA has signed another one.
   if ((await readClientCredentials(profile, state))?.certPem === credentials.certPem) return [];
   const { serial, notAfter } = inspectCertificate(credentials.certPem);

@@ -6,17 +6,17 @@ import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
 import { listMembers } from '../../etcd/members.ts';
 import type { Transport } from '../../hosts/transport.ts';
-import { isRenewal, postponesOtherWork } from '../../plan/allowed.ts';
+import { isRenewal, skipsUnrelatedWork } from '../../plan/allowed.ts';
 import type { Rotation } from '../../plan/controller-state.ts';
 import { chainsTo } from '../../plan/leaves.ts';
 import type { ConvergeOptions, Operation } from '../options.ts';
 
 /**
  * Whether the operation brings every member to the rotation's current phase. A renewal does not, because it restarts no
- * member. Nor does an operation that does only its own work (`postponesOtherWork`), such as a change of members.
+ * member. Nor does an operation that does only its own work (`skipsUnrelatedWork`), such as a change of members.
  */
 export const canCompletePhase = (operation: Operation): boolean =>
-  !isRenewal(operation) && !postponesOtherWork(operation);
+  !isRenewal(operation) && !skipsUnrelatedWork(operation);
 
 /**
  * How members must treat the test client certificate in each phase. `trust`: both CAs are trusted, and the old one
@@ -56,8 +56,7 @@ export async function verifyPhase(
   if (leaf === undefined || trustedCa === undefined || leaf.notAfter < Date.now()) return [];
   if (!mustAccept && chainsTo(leaf, trustedCa, intermediates))
     return [t`${subject} is still accepted: the old CA is signed by the new one.`];
-  // `allowed.off` lists the members that are down or skipped.
-  const members = listMembers(profile).filter(({ name }) => !options.operation.allowed.off?.includes(name));
+  const members = listMembers(profile).filter(({ name }) => !options.operation.allowed.absentMembers?.includes(name));
   const samples = await withLinks({ members, credentials, transports }, (links) => sampleLinks(links, signal));
   const unexpectedSamples = samples.filter(({ tls }) => tls !== (mustAccept ? 'verified' : 'refused-by-them'));
   if (unexpectedSamples.length === 0)

@@ -40,7 +40,7 @@ export async function verifyRun(
 ): Promise<string[]> {
   const { profile, state, emit, signal } = options;
   // `isMidMove`: a move to new addresses is unfinished. `outsiders`: members that have not finished joining or leaving.
-  const { isMidMove, off: absentMembers = [], outsiders = [] } = options.operation.allowed;
+  const { isMidMove, absentMembers = [], outsiders = [] } = options.operation.allowed;
   const { verifyCluster } = await import('../../health/verify-cluster.ts');
   const access = await requireMemberAccess(profile, state);
   const { credentials } = access;

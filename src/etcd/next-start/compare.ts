@@ -34,7 +34,7 @@ export interface StartProblem {
   /** Only the running process shows it. */
   isOnlyRunning?: true;
   /** Another account would run etcd. */
-  isOfUser?: true;
+  changesAccount?: true;
 }
 
 export interface Expectations {
@@ -222,5 +222,5 @@ function checkUser({ user }: NextStart, expected: readonly ExpectedStart[]): Sta
   const [before] = expectedValues;
   if (user === undefined || before === undefined || expectedValues.includes(user.value)) return [];
   const text = describeChange(t`etcd’s user`, before, user.value, user.from);
-  return [{ kind: 'identity', from: user.from, text, isOfUser: true }];
+  return [{ kind: 'identity', from: user.from, text, changesAccount: true }];
 }

@@ -83,8 +83,8 @@ async function chooseNewCa(io: CommandIo, target: Target, options: RotateOptions
   const { askNewCa, assertSameCa, toCaFlags } = await import('./new-ca.ts');
   if (!continuesRotation)
     return { ...newCa, ca: await askNewCa(io, loaded.file, answers), caFlags: toCaFlags(answers) };
-  // A continued rotation has its CA already. `withoutCa` is this command without the flags that describe a CA.
-  assertSameCa(loaded, formatCommands(name, newCa).withoutCa, answers);
+  // A continued rotation has its CA already.
+  assertSameCa(loaded, formatCommands(name, newCa).withoutCaFlags, answers);
   return newCa;
 }
 

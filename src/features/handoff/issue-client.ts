@@ -100,9 +100,9 @@ export async function issueClient(
   // Of the user's profile edits, the run applies only this client's entry.
   const owns = ownFields(['certificates', 'clients', commonName]);
   // A client that needs only a certificate gets a short plan that changes no member. Any other gets a full plan.
-  // The short plan leaves unrelated work to a later run (`postpones`), and gets no journal entry (`hasOwnRecord`).
+  // The short plan leaves unrelated work to a later run (`postpones`), and gets no journal entry.
   const operation: Operation = (await needsOnlyCertificate(io, loaded.profile, client))
-    ? { owns, allowed: { postpones: true }, hasOwnRecord: true, plan: planClient(commonName) }
+    ? { owns, allowed: { postpones: true }, skipsJournal: true, plan: planClient(commonName) }
     : { owns, allowed: {} };
   return runInJob(
     io,

@@ -26,7 +26,7 @@ function concernsMember(edit: Difference, name: string): boolean {
 /** The operation for `member add`, `member remove` and `member replace`. */
 export function createMemberChange(request: MemberChange): Operation {
   // `leaves` is the member that leaves, and `retires` its host, if etcd is to be shut down there. `skipped` are other
-  // members that are down, which the plan calls `off`.
+  // members that are down, which the plan calls `absentMembers`.
   const { command, leaves, joins, leavingId, retires, formerUrls, skipped, isMidMove } = request;
   return {
     command,
@@ -36,7 +36,7 @@ export function createMemberChange(request: MemberChange): Operation {
       changesMembers: true,
       leaving: leavingId,
       joining: joins,
-      off: skipped,
+      absentMembers: skipped,
       isMidMove,
       // `member remove` has no --take-over.
       takeOverCommand: joins && command,

@@ -12,7 +12,7 @@ import { quote } from '../../base/quote.ts';
 import type { EtcdMember } from '../../etcd/members.ts';
 import { isValidForHost } from '../../pki/hostname.ts';
 import { type Findings, stop } from '../../plan/finding.ts';
-import { findEntry, hasOldPeerUrl, isMoving, listOldHosts } from '../../plan/moves.ts';
+import { findEntry, hasOldPeerUrl, isChangingAddress, listOldHosts } from '../../plan/moves.ts';
 import type { OperationPlan } from '../../plan/operation.ts';
 import { stopForAdopted } from '../../plan/preflight/adopted.ts';
 import { cannotMoveLearner } from '../../plan/preflight/release.ts';
@@ -31,7 +31,8 @@ function findOutdatedEntry(cluster: ClusterView, view: HostView): EtcdMember | u
   return entry && hasOldPeerUrl(entry, view) ? entry : undefined;
 }
 
-const hasMovingMember = (cluster: ClusterView): boolean => cluster.hosts.some((view) => isMoving(cluster, view));
+const hasMovingMember = (cluster: ClusterView): boolean =>
+  cluster.hosts.some((view) => isChangingAddress(cluster, view));
 
 /**
  * The steps of one host, unless the members first have to find each other again (reunite.ts).
@@ -47,7 +48,7 @@ function planMove(cluster: ClusterView, view: HostView, actions: Action[]): Acti
   const update = listed ? planUpdate(view, listed.peerUrls, listed.id) : [];
   // The certificates wait for the member's turn if it only restarts, if it must be stopped while its files are written,
   // or if they do not fit its old configuration.
-  if (!isMoving(cluster, view) || stopsForFiles(actions) || dropsOldSan(cluster, view, actions))
+  if (!isChangingAddress(cluster, view) || stopsForFiles(actions) || dropsOldSan(cluster, view, actions))
     return toRound(2, [...update, ...actions]);
   const { early, atTurn } = splitActions(view, actions);
   return [...early, ...toRound(2, [...update, ...atTurn])];
@@ -85,7 +86,7 @@ function orderTurns(cluster: ClusterView, actions: readonly Action[]): Action[] 
   const rank = (view: HostView) => {
     if (!cluster.input.observed?.serving.includes(view.name)) return 0;
     // The member list has the new URL already, but the member still runs with its old address.
-    return isMoving(cluster, view) && findOutdatedEntry(cluster, view) === undefined ? 1 : 2;
+    return isChangingAddress(cluster, view) && findOutdatedEntry(cluster, view) === undefined ? 1 : 2;
   };
   const ranks = new Map(cluster.hosts.map((view) => [view.name, rank(view)]));
   return actions.toSorted((a, b) => (ranks.get(a.host) ?? 0) - (ranks.get(b.host) ?? 0));

@@ -77,7 +77,7 @@ function printStepTitle(prompter: Prompter, state: WizardState, shownStep: strin
   const index = steps.findIndex((step) => step.state === 'now');
   const step = steps[index];
   // The guided wizard has only three questions, which need no titles.
-  if (step !== undefined && step.id !== shownStep && !state.context.isGuided)
+  if (step !== undefined && step.id !== shownStep && !state.context.asksEssentialsOnly)
     prompter.print('', t`Step ${index + 1} of ${steps.length}: ${step.title}`);
   return step?.id ?? '';
 }

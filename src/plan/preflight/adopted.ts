@@ -6,7 +6,7 @@ import { isHttp } from '../../etcd/peer-tls.ts';
 import { toFlagOfVariable } from '../../etcd/setting.ts';
 import { canServeBoth } from '../../etcd/versions.ts';
 import { isTrustUpdateOnly, listNoticeableChanges } from '../adopted.ts';
-import { isRenewal, postponesOtherWork } from '../allowed.ts';
+import { isRenewal, skipsUnrelatedWork } from '../allowed.ts';
 import { type Findings, note, stop, warn } from '../finding.ts';
 import { renderMemberFiles } from '../member-files.ts';
 import { canChangePeerUrls } from '../peer-tls.ts';
@@ -36,7 +36,7 @@ export const checkAdopted: Check = (cluster) => {
       ],
     });
   // A renewal, or an operation that does only its own work, leaves adopted members as they are and reports that itself.
-  if (postponesOtherWork(input) || isRenewal(input)) return [];
+  if (skipsUnrelatedWork(input) || isRenewal(input)) return [];
   // In the first phase of a CA rotation, the members keep their setup and only get the new CA.
   if (adoptedHosts.some((view) => isTrustUpdateOnly(cluster, view))) {
     const hostsWithOtherService = adoptedHosts.filter(({ layout, former }) => former?.service !== layout.serviceName);
@@ -103,7 +103,7 @@ export function stopForAdopted(cluster: ClusterView, why: string, before = [t`Do
 export const checkPlainClients: Check = (cluster) => {
   const { input, hosts, profileArg } = cluster;
   if (!input.profile.etcd.plainHttp) return [];
-  const leavesAdoptedMembersAlone = postponesOtherWork(input) && hosts.some(isAdopted);
+  const leavesAdoptedMembersAlone = skipsUnrelatedWork(input) && hosts.some(isAdopted);
   if (leavesAdoptedMembersAlone) return [];
   const hostsWithOldEtcd = hosts.filter(({ version }) => version !== undefined && !canServeBoth(version));
   const remove = t`remove plainHttp: true from the profile (under etcd)`;

@@ -7,7 +7,7 @@ import { adviseNewAddresses, listNewAddresses } from '../../base/moved-hosts.ts'
 import { getQuorum } from '../../etcd/members.ts';
 import { getRootAccessCommand, toRootCommands } from '../../hosts/service-commands.ts';
 import { getInit } from '../../runtimes/init.ts';
-import { canSkipHosts, isRestore, postponesOtherWork } from '../allowed.ts';
+import { canSkipHosts, isRestore, skipsUnrelatedWork } from '../allowed.ts';
 import { note, stop, warn } from '../finding.ts';
 import type { Recovery } from '../recovery.ts';
 import type { ClusterView, HostView } from '../view.ts';
@@ -25,7 +25,7 @@ function adviseOnRepairs(cluster: ClusterView): string[] {
     return [t`If most hosts are gone for good, rebuild the cluster on the others:`, `etcd-wizard rescue ${profileArg}`];
   // No advice if this run is already a repair, a renewal or a narrow operation such as a member change, or if too few
   // hosts could be inspected.
-  if (canSkipHosts(input) || postponesOtherWork(input) || hosts.length < getQuorum(profile.hosts.length)) return [];
+  if (canSkipHosts(input) || skipsUnrelatedWork(input) || hosts.length < getQuorum(profile.hosts.length)) return [];
   return [
     t`You can still repair the other members, or renew their certificates:`,
     `etcd-wizard doctor ${profileArg} --fix`,

@@ -11,7 +11,7 @@ import { compareMemberList, formatMemberId, listMembers } from '../../etcd/membe
 import { toHttps } from '../../etcd/peer-tls.ts';
 import { readProcessSettings } from '../../etcd/setting.ts';
 import { canServeWithoutTls } from '../adopted.ts';
-import { isMove, postponesOtherWork } from '../allowed.ts';
+import { isMove, skipsUnrelatedWork } from '../allowed.ts';
 import { stop } from '../finding.ts';
 import { getServiceName } from '../foreign-etcd.ts';
 import type { ObservedCluster } from '../input.ts';
@@ -35,7 +35,7 @@ export const checkPeerTls: Check = ({ input, profileArg, hosts }) => {
     const { name, hasStarted, member, former } = view;
     // `former` is set while an adopted member has its original setup. An operation such as `member add` does not
     // convert such a member, and has its own checks for it.
-    if (postponesOtherWork(input) && former) return [];
+    if (skipsUnrelatedWork(input) && former) return [];
     const knownUrls = hasStarted ? getKnownUrls(observed, view) : [];
     return !knownUrls.includes(member.peerUrl) && becomesHttps(knownUrls, member.peerUrl) ? [{ name, knownUrls }] : [];
   });
@@ -224,10 +224,10 @@ export const checkMembership: Check = ({ input, profileArg, hosts }) => {
   const missing = difference.missing.flatMap(({ host }) =>
     allowed.joining?.includes(host) || isAssumedMember(host) ? [] : host,
   );
-  // A member is not surplus if the operation knows it as down or skipped (`off`), or as still joining or leaving
-  // (`outsiders`).
+  // A member is not surplus if the operation knows it as down or skipped (`absentMembers`), or as still joining or
+  // leaving (`outsiders`).
   const surplusMembers = compareMemberList(observed?.members ?? [], expected).surplus.filter(
-    ({ name }) => !allowed.off?.includes(name) && !allowed.outsiders?.includes(name),
+    ({ name }) => !allowed.absentMembers?.includes(name) && !allowed.outsiders?.includes(name),
   );
   const surplus = surplusMembers.map(({ name, peerUrls }) => name || formatList(peerUrls));
   const why = t`A replay never changes cluster membership; members are added or removed one at a time, with a quorum check before each step.`;
@@ -248,7 +248,7 @@ export const checkMembership: Check = ({ input, profileArg, hosts }) => {
         why,
         remedy: [
           // Only operations that do nothing but their own work, such as `member add`, get this hint.
-          ...(postponesOtherWork(input) ? [t`If another run just added it, run the same command again.`] : []),
+          ...(skipsUnrelatedWork(input) ? [t`If another run just added it, run the same command again.`] : []),
           t`Add it back to the profile, or remove it from the cluster:`,
           // A member that was never started has no name yet.
           ...surplusMembers.map(({ name, id }) =>

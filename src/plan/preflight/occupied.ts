@@ -58,8 +58,8 @@ export const checkForeignEtcd: Check = (cluster) => {
           what: t`The package’s default etcd is running on ${name} and holds no data.`,
           why: t`Debian starts it when etcd-server is installed. It will be stopped to make way for the member; its data is kept.`,
         });
-      // `returns`: the host's old member is being replaced, and the plan's own steps say that it is stopped.
-      if (view.returns && canStop(view, process)) return [];
+      // `isReturningHost`: the host's old member is being replaced, and the plan's own steps say that it is stopped.
+      if (view.isReturningHost && canStop(view, process)) return [];
       if (service === undefined)
         return stop('foreign-etcd', [name], {
           what: t`Another etcd is running on ${name} (process ${process.pid}, user ${process.user}, data in ${data}).`,

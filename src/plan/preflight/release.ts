@@ -6,7 +6,7 @@ import { describeRating, findKnownFaults, rateRelease } from '../../etcd/known-f
 import { isReleaseTableOutdated, RELEASE_TABLE } from '../../etcd/release-table.ts';
 import { findUpgradeProblem } from '../../etcd/versions.ts';
 import { hasLimitedClients } from '../../profile/client-access.ts';
-import { isRenewal, postponesOtherWork } from '../allowed.ts';
+import { isRenewal, skipsUnrelatedWork } from '../allowed.ts';
 import { getPresentVersion } from '../archive-actions.ts';
 import { note, warn } from '../finding.ts';
 import type { Check } from './check.ts';
@@ -17,7 +17,7 @@ import type { Check } from './check.ts';
  */
 export const checkRelease: Check = ({ input, hosts }) => {
   // Renewals and narrow operations, such as a member change, choose no release. A rollback has no choice either.
-  if (isRenewal(input) || postponesOtherWork(input) || input.allowed.undoesUpgrade) return [];
+  if (isRenewal(input) || skipsUnrelatedWork(input) || input.allowed.undoesUpgrade) return [];
   const switchingHosts = hosts.filter((view) => {
     // `needsSwitch`: the host has yet to activate the archive's version.
     const { needsSwitch, version } = view.archive ?? {};

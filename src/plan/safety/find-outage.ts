@@ -83,8 +83,8 @@ const listRunning = ({ present, hosts }: ClusterView): string[] => [
  * Whether the host still runs a member whose data this plan replaces. The host view lists that process as a foreign
  * etcd.
  */
-export const runsReplacedMember = ({ returns: replacesOwnMember, foreign, layout }: HostView): boolean =>
-  replacesOwnMember && foreign.some(({ dataDir }) => dataDir === layout.dataDir);
+export const runsReplacedMember = ({ isReturningHost, foreign, layout }: HostView): boolean =>
+  isReturningHost && foreign.some(({ dataDir }) => dataDir === layout.dataDir);
 
 /**
  * The hosts that could not be inspected, if no member answers either. Their members may be running, so they count

@@ -40,11 +40,11 @@ function rank({ address, label: interfaceName, isSecondary }: ListedAddress): nu
 
 /**
  * @param hosts the addresses of each host; they are compared, because members usually share a network
- * @returns for each host its addresses, the best first, and `hasOpenAddress` if the user has to choose among them
+ * @returns for each host its addresses, the best first, and `isAddressAmbiguous` if the user has to choose among them
  */
 export function rankAddresses(
   hosts: readonly (readonly ListedAddress[])[],
-): { addresses: ListedAddress[]; hasOpenAddress: boolean }[] {
+): { addresses: ListedAddress[]; isAddressAmbiguous: boolean }[] {
   const unique = hosts.map((all) => uniqueBy([...all], ({ address }) => address));
   const hostCounts = new Map<string, number>();
   for (const { address } of unique.flat()) hostCounts.set(address, (hostCounts.get(address) ?? 0) + 1);
@@ -70,7 +70,7 @@ export function rankAddresses(
     const hasPrivateAlternative =
       isPublicAddress(all[0]?.address ?? '') &&
       all.some((each) => each.isSecondary && rank({ ...each, isSecondary: false }) === RANK.private);
-    const hasOpenAddress = hasPrivateAlternative || (tied.length > 1 && inCertainNetwork.length !== 1);
-    return { addresses: [...new Set([...inCertainNetwork, ...all])], hasOpenAddress };
+    const isAddressAmbiguous = hasPrivateAlternative || (tied.length > 1 && inCertainNetwork.length !== 1);
+    return { addresses: [...new Set([...inCertainNetwork, ...all])], isAddressAmbiguous };
   });
 }

@@ -35,9 +35,8 @@ export function proposeHosts({ entries, scope, note, doubt }: HostList): HostPro
   const merged = scope === 'chosen' ? found : mergeRepeated(found, scope === 'survey');
   const ranked = rankAddresses(merged.map(({ addresses }) => addresses));
   const hosts = merged.map((each, index) => {
-    // `hasOpenAddress`: several addresses are equally likely, so the user has to choose one.
-    const { addresses = [], hasOpenAddress = false } = ranked[index] ?? {};
-    return { ...each, addresses, hasOpenAddress, host: withAddress(each.host, addresses[0]?.address) };
+    const { addresses = [], isAddressAmbiguous = false } = ranked[index] ?? {};
+    return { ...each, addresses, isAddressAmbiguous, host: withAddress(each.host, addresses[0]?.address) };
   });
   // Typed hosts are all selected. So are hosts that all have an unusable address, so that the user sees that error.
   const selectsAll = scope === 'chosen' || hosts.every(({ host }) => findProblem(host) !== undefined);
@@ -48,7 +47,7 @@ export function proposeHosts({ entries, scope, note, doubt }: HostList): HostPro
       host: each.host,
       groups: each.groups,
       addresses: each.addresses,
-      hasOpenAddress: each.hasOpenAddress,
+      isAddressAmbiguous: each.isAddressAmbiguous,
       isSelected: choice?.selected.has(each) ?? true,
       reason: choice?.reasons.get(each) ?? t`in the list`,
       problem: findProblem(each.host),
@@ -118,7 +117,7 @@ function mergeRepeated(found: readonly MergedHost[], isSurvey: boolean): MergedH
 
 /** Describes the first selected host for which the user still has to choose among several addresses. */
 export function describeOpenAddress(candidates: readonly Candidate[]): string | undefined {
-  const open = candidates.find(({ isSelected, hasOpenAddress }) => isSelected && hasOpenAddress);
+  const open = candidates.find(({ isSelected, isAddressAmbiguous }) => isSelected && isAddressAmbiguous);
   return open && t`${getLabel(open)} has several addresses, and the list does not say which one etcd should use.`;
 }
 

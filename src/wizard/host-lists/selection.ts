@@ -12,7 +12,7 @@ const MAX_COLUMN_WIDTH = 24;
 export const chooseAddress = (candidate: Candidate, address: string): Candidate => ({
   ...candidate,
   host: withAddress(candidate.host, address),
-  hasOpenAddress: false,
+  isAddressAmbiguous: false,
 });
 
 /**
@@ -48,8 +48,8 @@ export function listSelectedWords(candidates: readonly Candidate[]): string[] {
       const { name } = each.host;
       const isUnique = name !== undefined && candidates.every((other) => other === each || other.host.name !== name);
       // The address is used if the name is ambiguous, or if the user still has to choose among several addresses
-      // (`hasOpenAddress`).
-      return isUnique && !each.hasOpenAddress ? name : getShownAddress(each);
+      // (`isAddressAmbiguous`).
+      return isUnique && !each.isAddressAmbiguous ? name : getShownAddress(each);
     });
 }
 

@@ -80,7 +80,7 @@ export interface Candidate extends Omit<ListEntry, 'host' | 'evidence'> {
   /** The best one first. */
   addresses: readonly ListedAddress[];
   /** Several addresses are equally likely, so the user has to choose one. */
-  hasOpenAddress: boolean;
+  isAddressAmbiguous: boolean;
   isSelected: boolean;
   /** Why it is or is not preselected, in a few words. */
   reason: string;

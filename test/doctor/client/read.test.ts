@@ -115,7 +115,7 @@ describe('reading a client’s settings', () => {
 
   it('finds a configuration between prose, code fences and log lines', () => {
     const urls = (text: string) =>
-      readClientConfigs(text, { knownOnly: true }).map(({ endpoints, ca }) => [
+      readClientConfigs(text, { knownClientsOnly: true }).map(({ endpoints, ca }) => [
         endpoints.map(({ url }) => url),
         ca?.path,
       ]);

@@ -1,7 +1,7 @@
 /** When a repair moves a cluster to the CA whose key the user has named. */
 import { describe, expect, it } from 'vitest';
 import { chooseAuthorities } from '../../../src/doctor/repair/plan/authority.ts';
-import { isMoving, planCaMove, UnknownSizeError } from '../../../src/doctor/repair/plan/ca-move.ts';
+import { isPartOfCaMove, planCaMove, UnknownSizeError } from '../../../src/doctor/repair/plan/ca-move.ts';
 import { nameCertificate } from '../../../src/doctor/repair/plan/certificates.ts';
 import type { TestCertificate } from '../../pki/certificates.ts';
 import type { Break } from '../clusters/break.ts';
@@ -131,6 +131,6 @@ describe('a move to another CA', () => {
   it('involves only the lost CA and its successor', async () => {
     const cluster = await planMove(unchanged, [CLUSTER_CA]);
     const cas = [...toStored(CLUSTER_CA, OTHER_CA, THIRD_CA), undefined];
-    expect(cas.map((ca) => isMoving(cluster, ca))).toEqual([true, true, false, false]);
+    expect(cas.map((ca) => isPartOfCaMove(cluster, ca))).toEqual([true, true, false, false]);
   });
 });

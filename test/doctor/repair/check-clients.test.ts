@@ -38,21 +38,25 @@ it.each<[string, string, Break, (change: MemberChange) => void, (change: MemberC
     'changes the issuer of a member',
     'trust only',
     lacksAddress,
-    ({ presents }) => assign(presents, { client: OTHER }),
+    ({ presentedChainByPort: presents }) => assign(presents, { client: OTHER }),
     keep,
   ],
   [
     'drops a CA that a member accepts from clients',
     'lock out clients with',
     trustsOtherCa,
-    ({ trusts }) => assign(trusts, { client: trusts.client?.slice(1) }),
+    ({ trustedCasByPort: trusts }) => assign(trusts, { client: trusts.client?.slice(1) }),
     keep,
   ],
   [
     'accepts a CA that no member accepts today',
     'would admit',
     lacksAddress,
-    (change) => assign(change, { hasNewCa: true, trusts: { client: [...(change.trusts.client ?? []), ...OTHER] } }),
+    (change) =>
+      assign(change, {
+        hasNewCa: true,
+        trustedCasByPort: { client: [...(change.trustedCasByPort.client ?? []), ...OTHER] },
+      }),
     (change) => assign(change, { hasNewCa: true }),
   ],
   [
@@ -69,7 +73,7 @@ it.each<[string, string, Break, (change: MemberChange) => void, (change: MemberC
     ({ pi2, root }) => put(pi2, 'client-ca', OTHER_CA.pem + root.pem, { modifiedAt: NOW }),
     (change) => {
       put(change.member, 'client-ca', OTHER_CA.pem);
-      assign(change, { hasNewCa: true, trusts: { client: OTHER } });
+      assign(change, { hasNewCa: true, trustedCasByPort: { client: OTHER } });
     },
     (change) => assign(change, { hasNewCa: true }),
   ],
@@ -81,8 +85,9 @@ it.each<[string, string, Break, (change: MemberChange) => void, (change: MemberC
 });
 
 const trustsOnly = (cas: typeof OTHER) => (change: MemberChange) =>
-  assign(change, { hasNewCa: true, trusts: { client: cas } });
-const gainsOtherCa = (change: MemberChange) => trustsOnly([...(change.trusts.client ?? []), ...OTHER])(change);
+  assign(change, { hasNewCa: true, trustedCasByPort: { client: cas } });
+const gainsOtherCa = (change: MemberChange) =>
+  trustsOnly([...(change.trustedCasByPort.client ?? []), ...OTHER])(change);
 const hasLoaded =
   (to: string, ...names: string[]): Break =>
   ({ evidence, pi1 }) => {

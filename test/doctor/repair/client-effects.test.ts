@@ -63,12 +63,12 @@ const expectOutcome = async (...[, today, planned, outcome]: Case) => expect(awa
 
 const willPresent =
   (...chain: Pem[]): Alteration =>
-  ({ presents }) =>
+  ({ presentedChainByPort: presents }) =>
     assign(presents, { client: toStored(...chain) });
 const willTrust =
   (...cas: Pem[]): Alteration =>
   (change) =>
-    assign(change, { hasNewCa: true, trusts: { client: toStored(...cas) } });
+    assign(change, { hasNewCa: true, trustedCasByPort: { client: toStored(...cas) } });
 const restarts: Alteration = ({ settings }) => void settings.set('log-level', 'info');
 
 /** @param cas from the signer up to the root */
@@ -78,7 +78,7 @@ const willIssue =
     const chain = toStored(...cas);
     const issuance = { names, usages: ['serverAuth'], chain: chain.slice(0, -1), anchor: chain.at(-1) } as Issuance;
     change.installations.push({ target: fileOf('/new.pem', ''), issuance, certificates: [], ports: ['client'] });
-    change.presents.client = chain;
+    change.presentedChainByPort.client = chain;
   };
 const ALL_NAMES = [...SANS.dns.map((name) => `DNS:${name}`), ...SANS.ips.map((address) => `IP:${address}`)];
 

@@ -50,7 +50,7 @@ it.each<[string, Given]>([
   const context = {
     profile: profileOf({ hosts, ...(isLimited && { certificates: { clients: CLIENTS } }) }),
     state: { clients: { readPassword: async (name: string) => `password-of-${name}` } },
-    operation: { allowed: { off } },
+    operation: { allowed: { absentMembers: off } },
     credentials: async () => ({ caPem: '' }),
     plain: true,
     plan: {},

@@ -133,7 +133,7 @@ describe('a host runs a replaced member', () => {
     ['not if it never had a member', false, [own], false],
   ])('%s', (_title, returns, foreign, expected) => {
     const view = buildCluster().hosts[0] ?? expect.fail();
-    expect(runsReplacedMember({ ...view, returns, foreign })).toBe(expected);
+    expect(runsReplacedMember({ ...view, isReturningHost: returns, foreign })).toBe(expected);
   });
 });
 

@@ -13,7 +13,7 @@ import { forEachMember } from '../../checks/helpers.ts';
 import { correctLines, formatDirective, isWithoutSettings } from '../../checks/units.ts';
 import { quoteLine } from '../../engine/patterns.ts';
 import type { MemberEvidence } from '../../evidence.ts';
-import { type Cause, DOWN, type Observation } from '../types.ts';
+import { type Cause, DOWNTIME_EFFECTS, type Observation } from '../types.ts';
 import { PORT_DENIED } from './shared.ts';
 
 type Access = 'none' | 'read' | 'write';
@@ -199,7 +199,7 @@ export const apparmorDenied: Cause = {
   ],
   checks: [detectSystemdPathRules, detectSystemdNetworkRules, detectLimitingUnitLine],
   leadsTo: [
-    ...DOWN,
+    ...DOWNTIME_EFFECTS,
     'name-unknown',
     'peer-unreachable',
     'listens-elsewhere',

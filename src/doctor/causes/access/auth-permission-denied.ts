@@ -34,13 +34,12 @@ export const authPermissionDenied: Cause = {
   family: 'access',
   title: t`etcd authentication rejects the user, or denies this request`,
   explanation: t`TLS is fine. etcd authentication is enabled (auth enable), so every request needs a user, identified by name and password or, with --client-cert-auth, by the client certificate’s common name (CN). "permission denied" means that the user does not exist or has no role for this key or request; cluster management requires root. A login token expires after five idle minutes, and some clients do not log in again.`,
-  // `on: 'text'` matches a line's "message: error" instead of the line as printed. `blames: 'nobody'` names no host.
   patterns: [
     {
       match: /etcdserver: user name (?:is empty|not found)|authentication is enabled but no user/,
-      on: 'text',
+      searchIn: 'message-and-error',
       certainty: 'proved',
-      blames: 'nobody',
+      blames: 'unknown',
     },
     {
       match: anyOf([
@@ -50,14 +49,14 @@ export const authPermissionDenied: Cause = {
         /(?<!root user )does not have root role/,
         'requires user authentication',
       ]),
-      on: 'text',
-      blames: 'nobody',
+      searchIn: 'message-and-error',
+      blames: 'unknown',
     },
     // Cluster-level requests, which no role for keys allows.
     {
       match:
         /(?:list of machines|\/etcdserverpb\.(?:Cluster|Maintenance)\/|failed to (?:list members|get the status)).{0,600}permission denied/i,
-      blames: 'nobody',
+      blames: 'unknown',
       instructions: [
         t`Key permissions may be fine: this request concerns the cluster itself. etcd 3.4.42, 3.5.28 and 3.6.9 restrict the member list and alarms to root. Install the next patch release, which opens them to all users again.`,
         t`Any user can read member status since 3.5.32 and 3.6.12. On earlier versions, use root or temporarily grant your user the root role.`,
@@ -82,8 +81,8 @@ export const authPermissionDenied: Cause = {
         // APISIX reports only the HTTP status.
         /insufficient credentials code: 401|etcd forbidden code: 403/,
       ]),
-      on: 'text',
-      blames: 'nobody',
+      searchIn: 'message-and-error',
+      blames: 'unknown',
       // The wizard's own login attempt, which tests whether authentication is enabled, is no fault.
       when: ({ raw }) => !OWN_LOGIN.test(raw),
     },
@@ -91,11 +90,11 @@ export const authPermissionDenied: Cause = {
     CHANGED_USERS,
     ENDED_LOGIN,
     // With JWT, this means that the key differs between members, or that the token has expired.
-    { match: /invalid auth token/i, blames: 'nobody', when: ifText(usesJwt) },
+    { match: /invalid auth token/i, blames: 'unknown', when: ifText(usesJwt) },
     // API v2 has its own users.
     {
       match: /EtcdInsufficientPermissions|"errorCode": ?110\b|\b110: The request requires user authentication/,
-      blames: 'nobody',
+      blames: 'unknown',
       ...LOGIN_OF_V2,
     },
   ],

@@ -52,7 +52,7 @@ export const certificateRevoked: Cause = {
         'remote error: tls: revoked certificate',
       ]),
       certainty: 'proved',
-      blames: 'other',
+      blames: 'other-end',
     },
   ],
   checks: [detectRevokedCertificate],

@@ -9,7 +9,7 @@ import { forEachCaller } from './shared.ts';
 /** etcd would treat the proxy's common name as the user of all its clients. */
 const NAMED_PROXY: Pattern = {
   match: /cert has non empty Common Name \((?<name>[^)]{1,200})\)/,
-  blames: 'nobody',
+  blames: 'unknown',
   title: t`The certificate of etcd’s grpc-proxy must not have a common name (CN)`,
   instructions: t`Issue a client certificate with host names only and no CN for the grpc-proxy’s --cert. etcd treats a certificate’s CN ("{name}") as the user name, so all proxy clients would share that user.`,
   commands: ['openssl x509 -in {file} -noout -subject -ext subjectAltName'],
@@ -41,9 +41,9 @@ export const clientNameNotAllowed: Cause = {
     {
       match:
         /client certificate authentication failed|cert has non empty Common Name|remote certificate (?:CN|hostname).{0,60}not allowed/,
-      on: 'text',
+      searchIn: 'message-and-error',
       certainty: 'proved',
-      blames: 'other',
+      blames: 'other-end',
     },
   ],
   checks: [detectNameNotAllowed],

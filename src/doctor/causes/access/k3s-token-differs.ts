@@ -3,7 +3,7 @@
 import { t } from '../../../base/language.ts';
 import { anyCaseOf } from '../../any-of.ts';
 import { ifText } from '../../log/whole-text.ts';
-import { type Cause, DOWN } from '../types.ts';
+import { type Cause, DOWNTIME_EFFECTS } from '../types.ts';
 
 /** The user mentions more than one cluster. */
 const SEVERAL_CLUSTERS =
@@ -17,13 +17,13 @@ export const k3sTokenDiffers: Cause = {
   patterns: [
     {
       match: /bootstrap data already found and encrypted with different token/,
-      blames: 'nobody',
+      blames: 'unknown',
       when: ifText((lines) => lines.some(({ raw }) => SEVERAL_CLUSTERS.test(raw))),
       instructions: t`K3s clusters cannot share a datastore, even with different prefixes: give each its own. Do not start a server with the other cluster’s token: that would mix the clusters.`,
     },
     {
       match: /bootstrap data already found and encrypted with different token/,
-      blames: 'nobody',
+      blames: 'unknown',
       when: ifText((lines) => lines.some(({ raw }) => /--cluster-reset-restore-path|\brestor(?:e|ing)\b/i.test(raw))),
       title: t`The snapshot is from a cluster with a different token`,
       instructions: [
@@ -38,12 +38,12 @@ export const k3sTokenDiffers: Cause = {
         'token CA hash does not match',
       ]),
       certainty: 'proved',
-      blames: 'nobody',
+      blames: 'unknown',
       summary: t`HOST was started with a different token than the first server.`,
     },
     { match: /newer than datastore and could cause/, certainty: 'proved' },
   ],
-  leadsTo: DOWN,
+  leadsTo: DOWNTIME_EFFECTS,
   instructions: [
     t`First confirm that this server belongs to the datastore’s cluster: every K3s cluster needs its own datastore, and using another cluster’s token would mix them.`,
     t`If it does, start it with the token from /var/lib/rancher/k3s/server/token on the first server (RKE2: rke2 instead of k3s).`,

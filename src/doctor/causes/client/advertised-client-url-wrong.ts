@@ -5,7 +5,7 @@
 
 import { t } from '../../../base/language.ts';
 import { anyCaseOf } from '../../any-of.ts';
-import { endedEtcdIsRunning } from '../../checks/contradictions.ts';
+import { etcdRunsAfterFatalError } from '../../checks/contradictions.ts';
 import { checkDials } from '../../checks/dials.ts';
 import { forEachMember, inPastedText } from '../../checks/helpers.ts';
 import { quoteLine } from '../../engine/patterns.ts';
@@ -53,7 +53,8 @@ function isUnserved(
   { lookups, dials }: Evidence,
 ): boolean {
   if (dials.some((dial) => dial.url === url)) return false;
-  // A host may resolve its own name to a loopback address.
+  // The member's own lookups are left out: its host may resolve its name to a loopback address, which clients never
+  // get.
   const resolvedAddresses = lookups.flatMap((each) => (each.name === host && each.from !== name ? each.addresses : []));
   const targetAddresses = isIpAddress(host) ? [host] : resolvedAddresses;
   const isListening = (address: string): boolean =>
@@ -93,12 +94,12 @@ const detectWrongAdvertisedUrl = forEachMember((member, evidence) => {
   });
   const listensOnLoopbackOnly = listening.length > 0 && listening.every(({ host }) => isLoopback(host));
   const advertisesOnlyLocalUrls = urls.every(({ host }) => isLoopback(host) || isWildcardAddress(host));
-  const isUnusable = (url: UrlParts): boolean =>
-    listening.length > 0 &&
-    (!listening.some(({ scheme }) => scheme === url.scheme) || isUnserved(url, member, listening, evidence));
+  const hasWrongScheme = (url: UrlParts): boolean => !listening.some(({ scheme }) => scheme === url.scheme);
+  const lacksListener = (url: UrlParts): boolean =>
+    listening.length > 0 && (hasWrongScheme(url) || isUnserved(url, member, listening, evidence));
   // Advertising only local addresses is wrong if the member listens for other hosts too.
-  const wrongUrl =
-    advertisesOnlyLocalUrls && !listensOnLoopbackOnly && !isOnOneMachine ? urls[0] : urls.find(isUnusable);
+  const isHiddenFromOtherHosts = advertisesOnlyLocalUrls && !listensOnLoopbackOnly && !isOnOneMachine;
+  const wrongUrl = isHiddenFromOtherHosts ? urls[0] : urls.find(lacksListener);
   if (wrongUrl === undefined) return undefined;
   // The message quotes the source of the URLs: the member list, or without an entry there the setting.
   const from = listed === undefined && setting ? formatSetting(setting) : t`the member list has ${wrongUrl.url}`;
@@ -256,37 +257,42 @@ export const advertisedClientUrlWrong: Cause = {
   title: t`A member advertises a URL that other hosts cannot use`,
   explanation: t`Clients that fetch the member list (etcdctl --cluster, Calico, Patroni, the v2 etcdctl) connect to the URLs in --advertise-client-urls, and members connect to each other’s peer URLs. With localhost, 0.0.0.0, a container network address (172.17.0.2) or http on a TLS port, the first call works and the next one fails.`,
   confusedWith: { 'http-to-tls-port': t`If the endpoint itself starts with http://, correct the endpoint.` },
-  // `blames` is the host at fault: `other` is the other end of the logged connection, and `nobody` means unknown.
   patterns: [
-    // The first two: a member is listed with http, but answers with TLS. A TLS alert begins with the bytes 15 03:
+    // A member is listed with http, but answers with a TLS alert, which begins with the bytes 15 03:
     // failed to check the health of member 3 on http://10.0.0.11:2379: … malformed HTTP response "\x15\x03…"
     {
       match: /failed to check the health of member \S{1,40} on http:.{0,300}malformed HTTP/,
       certainty: 'proved',
-      blames: 'other',
+      blames: 'other-end',
     },
+    // Weaker signs of the same: a member's http URL, in a line that also has a TLS answer or an https URL.
     {
       match:
         /member \S{1,40} (?:is unreachable: \[|on )http:\/\/|failed to check the health of member \S{1,40} on http:/,
-      blames: 'other',
+      blames: 'other-end',
       when: ({ raw }) => /malformed HTTP response|https:\/\/|\\x15\\x03/.test(raw),
     },
+    // A failing member is listed with a local address. That is no fault if the client runs on the same host.
     {
       match:
         /member https?:\/\/(?:0\.0\.0\.0|127\.0\.0\.1|localhost|\[::\])\S* (?:has no leader|is unhealthy|is unreachable)/,
       certainty: 'possible',
-      blames: 'nobody',
+      blames: 'unknown',
     },
     // The client dials a wildcard address that is not its configured target, so it got it from the member list.
     {
       match: /dial tcp (?:0\.0\.0\.0|\[::\]):\d/,
-      blames: 'other',
+      blames: 'other-end',
       when: ({ target = '' }) => !/^(?:0\.0\.0\.0|\[::\])?(?::|$)/.test(target),
     },
     // The user typed only remote endpoints, so the refused loopback address came from the member list.
-    { match: /(?:127\.0\.0\.1|localhost|::1).{0,400}refused/, blames: 'other', when: ifText(namesOnlyRemoteEndpoints) },
-    { match: /advertise client URLs are not set/, on: 'text' },
-    { match: /cluster has no published client endpoints/, blames: 'nobody' },
+    {
+      match: /(?:127\.0\.0\.1|localhost|::1).{0,400}refused/,
+      blames: 'other-end',
+      when: ifText(namesOnlyRemoteEndpoints),
+    },
+    { match: /advertise client URLs are not set/, searchIn: 'message-and-error' },
+    { match: /cluster has no published client endpoints/, blames: 'unknown' },
   ],
   checks: [
     detectWrongAdvertisedUrl,
@@ -296,9 +302,8 @@ export const advertisedClientUrlWrong: Cause = {
     detectHandedOutAddress,
     detectDialledElsewhere,
   ],
-  ruledOutBy: [endedEtcdIsRunning],
-  // This cause's rank among the suspects (1 is the likeliest) if the user says that an address has changed.
-  suggestedBy: { 'address-changed': 7 },
+  ruledOutByLaterOutput: [etcdRunsAfterFatalError],
+  rankAfterEvent: { 'address-changed': 7 },
   leadsTo: ['http-to-tls-port', 'peer-unreachable'],
   instructions: [
     t`Set --advertise-client-urls to an https address that clients can reach, and restart the member.`,

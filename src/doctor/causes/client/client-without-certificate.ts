@@ -129,18 +129,24 @@ export const clientWithoutCertificate: Cause = {
     'routine-warnings': t`If etcd logs "EOF", the client closed the connection before the handshake.`,
   },
   patterns: [
-    { match: NONE_PROVIDED, on: 'text', certainty: 'proved', blames: 'other', when: ifText(lacksCertificate) },
+    {
+      match: NONE_PROVIDED,
+      searchIn: 'message-and-error',
+      certainty: 'proved',
+      blames: 'other-end',
+      when: ifText(lacksCertificate),
+    },
     // etcd cannot tell why no certificate came.
     {
       match: NONE_PROVIDED,
-      on: 'text',
+      searchIn: 'message-and-error',
       certainty: 'likely',
-      blames: 'other',
+      blames: 'other-end',
       title: t`The client sends no certificate: it has none, or withholds one from another CA`,
     },
     {
       match: CERTIFICATE_REQUIRED,
-      on: 'text',
+      searchIn: 'message-and-error',
       certainty: 'proved',
       when: ifText((lines) => !mayWithholdCertificate(lines)),
     },
@@ -153,7 +159,7 @@ export const clientWithoutCertificate: Cause = {
         /etcd cluster is unavailable or misconfigured$/,
         'non-zero return code',
       ]),
-      blames: 'nobody',
+      blames: 'unknown',
       when: ({ side, port }, _match, lines) => side !== 'acceptor' && port !== 'peer' && lacksCertificate(lines),
     },
     {
@@ -163,7 +169,7 @@ export const clientWithoutCertificate: Cause = {
         /(?<!\(58\) NSS: )client certificate not found/,
         'peer did not return a certificate',
       ]),
-      blames: 'other',
+      blames: 'other-end',
     },
   ],
   checks: [detectBareEtcdctl, checkPastedClients, detectClientWithoutCertificate],

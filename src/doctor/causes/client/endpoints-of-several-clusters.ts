@@ -12,7 +12,7 @@ export const endpointsOfSeveralClusters: Cause = {
   patterns: [
     {
       match: /Etcd Cluster ID changed from \S{1,40} to \S|UUID of the cluster changed from|EtcdClusterIdChanged/,
-      blames: 'nobody',
+      blames: 'unknown',
     },
   ],
   checks: [checkPastedClients],

@@ -104,7 +104,7 @@ const detectOldClient: Check = inPastedText(({ lines }) => {
 const detectOldVariables = matchFirst([
   {
     match: /unrecognized environment variable.{0,40}\bETCDCTL_(?:CA|CERT|KEY)_FILE\b/,
-    blames: 'nobody',
+    blames: 'unknown',
     title: t`etcdctl ignores the certificate variables of the v2 API`,
     instructions: t`Rename ETCDCTL_CA_FILE to ETCDCTL_CACERT, ETCDCTL_CERT_FILE to ETCDCTL_CERT and ETCDCTL_KEY_FILE to ETCDCTL_KEY.`,
   },
@@ -125,11 +125,11 @@ export const etcdctlApiVersion: Cause = {
     {
       match: /unknown (?:service|method) (?:\w{1,30} for service )?(?:etcdserverpb|authpb)|etcdserver: not capable/,
       certainty: 'proved',
-      blames: 'nobody',
+      blames: 'unknown',
     },
     {
       match: /unknown service (?:v3lockpb|v3electionpb)\b/,
-      blames: 'nobody',
+      blames: 'unknown',
       when: ifText((lines) => hasReleaseBefore(lines, '3.2.0')),
       instructions: t`Locks and elections require etcd 3.2 or later: upgrade one minor version at a time.`,
     },
@@ -148,13 +148,13 @@ export const etcdctlApiVersion: Cause = {
         /not supported on version lower than (?<release2>[\d.]+\d)/,
         /etcd cluster version (?<old>\S{1,20}) is less than the required version (?<release3>[\d.]+\d)/,
       ]),
-      blames: 'nobody',
+      blames: 'unknown',
       instructions: t`This client needs etcd {release} or later. Upgrade etcd one minor version at a time, or use an older client.`,
       commands: ['etcd --version'],
     },
     {
       match: /gRPC gateway is not enabled in etcd cluster/,
-      blames: 'nobody',
+      blames: 'unknown',
       instructions: t`This client uses etcd’s HTTP/JSON gateway. With a configuration file, the gateway is disabled unless the file has enable-grpc-gateway: true. Add that on each member and restart them one at a time.`,
       commands: [({ settings }) => settings, ({ restart }) => restart],
     },
@@ -168,24 +168,23 @@ export const etcdctlApiVersion: Cause = {
         /client: response is invalid json\. The endpoint is probably not valid etcd cluster endpoint/,
         'flag provided but not defined: -enable-v2',
       ]),
-      blames: 'nobody',
+      blames: 'unknown',
     },
     {
       match: /\bETCDCTL_(?:CA|CERT|KEY)_FILE=/,
-      blames: 'nobody',
+      blames: 'unknown',
       when: ifText((lines) => lines.some(({ raw }) => /ETCDCTL_API=3/.test(raw))),
     },
     // The command or the URL is above the error.
-    { match: /404 page not found/, blames: 'nobody', when: ifText(mentionsV2Path) },
+    { match: /404 page not found/, blames: 'unknown', when: ifText(mentionsV2Path) },
     {
       match: /unrecognized environment variable ETCDCTL_API|unknown flag: --(?:cacert|cert)\b/,
       certainty: 'possible',
-      blames: 'nobody',
+      blames: 'unknown',
     },
   ],
   checks: [detectOldVariables, detectOldClient, detectOldServer],
-  // This cause's rank among the suspects (1 is the likeliest) if the user mentions an upgrade.
-  suggestedBy: { upgraded: 5 },
+  rankAfterEvent: { upgraded: 5 },
   instructions: [
     t`Set ETCDCTL_API=3 for etcdctl before 3.4, and use the current commands, flags and variables: endpoint health, --cacert, --cert, --key, ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY. Switch other clients to v3 (Patroni: the etcd3 section).`,
     t`If a v3 client gets "404" (Patroni with etcd3): set enable-grpc-gateway: true in etcd’s configuration file (older versions need it) and restart the members one at a time.`,

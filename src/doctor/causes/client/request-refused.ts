@@ -43,7 +43,7 @@ export const requestRefused: Cause = {
           '"(?:grpc_)?code": ?(?:3|5|6|7|9|11|16)\\b.{0,40}"message"',
         ].map((source) => new RegExp(source)),
       ),
-      blames: 'nobody',
+      blames: 'unknown',
       when: (line, _match, lines) => isEtcdClientError(line, lines),
     },
   ],

@@ -17,7 +17,7 @@ import { REQUEST_PATTERNS } from './request-wrong/requests.ts';
 import { HEADER_TIMEOUT, isEndedWatch, readDnsRecords, toRecordKey } from './shared.ts';
 
 /** Errors of client libraries before any request: missing or incompatible packages. */
-const LIBRARY_PATTERNS = withDefaults({ on: 'text', blames: 'nobody' }, [
+const LIBRARY_PATTERNS = withDefaults({ searchIn: 'message-and-error', blames: 'unknown' }, [
   {
     match: /proto: file "(?:rpc|auth|kv|etcdserver|raft_internal|v3lock|v3election)\.proto" is already registered/,
     values: {
@@ -75,7 +75,7 @@ const SIGN_OF_ETCD_3 = /:2379\b|\betcd\b[^\d\n]{0,24}v?3\.\d/i;
 
 const OLD_PORT: Pattern = {
   match: /(?:port=|:)4001\b.{0,400}(?:[Cc]onnection refused|ECONNREFUSED)/,
-  blames: 'nobody',
+  blames: 'unknown',
   // Needs a sign of etcd 3 in another line: etcd 2 did listen on 4001, and may just be down.
   when: ({ program, raw }, _match, lines) =>
     program !== 'etcd' && !SIGN_OF_ETCD_3.test(raw) && lines.some((line) => SIGN_OF_ETCD_3.test(line.raw)),
@@ -88,7 +88,7 @@ const OLD_PORT: Pattern = {
 /** A watch that etcdctl's own timeout ends. */
 const ENDED_WATCH: Pattern = {
   match: HEADER_TIMEOUT,
-  blames: 'nobody',
+  blames: 'unknown',
   when: (line, _match, lines) => isEndedWatch(line, lines),
   title: t`etcdctl’s own timeout ends the watch: nothing changed within a second`,
   instructions: [

@@ -24,7 +24,7 @@ export const dataDeleted: Cause = {
   title: t`The data directory was deleted while etcd was running`,
   explanation: t`A running etcd keeps its files open and continues to serve after they are deleted. The next restart or power outage loses all data.`,
   checks: [detectDeletedData],
-  suggestedBy: { 'host-remade': 7, 'disk-lost': 6 },
+  rankAfterEvent: { 'host-remade': 7, 'disk-lost': 6 },
   leadsTo: ['already-bootstrapped', 'database-damaged', 'disk-error'],
   instructions: [
     t`Do not restart etcd or take a snapshot: etcd would look for the deleted file and exit. First copy the database from the file that the process still has open, under /proc.`,

@@ -4,7 +4,7 @@ import { t } from '../../../base/language.ts';
 import { etcdIsRunning } from '../../checks/contradictions.ts';
 import { hasSeenData } from '../../fix/conditions.ts';
 import { ifText } from '../../log/whole-text.ts';
-import { type Cause, DOWN, ifOthersHealthy } from '../types.ts';
+import { type Cause, DOWNTIME_EFFECTS, ifOthersHealthy } from '../types.ts';
 
 export const dataDirIsFile: Cause = {
   id: 'data-dir-is-file',
@@ -15,12 +15,12 @@ export const dataDirIsFile: Cause = {
     {
       match:
         /: not a directory|[Bb]oth member and proxy directories exist|mkdir \S{1,300}: (?:file exists|no such file or directory)/,
-      on: 'text',
+      searchIn: 'message-and-error',
       certainty: 'proved',
     },
     {
       match: /already initialized as proxy before/,
-      on: 'text',
+      searchIn: 'message-and-error',
       // A host that is meant to be a proxy logs this too, so it counts only if the user describes a problem.
       when: ifText((lines) => lines.some(({ isProse }) => isProse === true)),
       title: t`This host used to be a proxy, so etcd starts as a proxy again`,
@@ -38,11 +38,14 @@ export const dataDirIsFile: Cause = {
       summary: t`The data directory on HOST is not empty; it may contain data from an earlier etcd.`,
     },
     // Older versions log no reason.
-    { match: /(?:error listing data dir|failed to list data directory): (?!.{0,300}permission denied)/, on: 'text' },
+    {
+      match: /(?:error listing data dir|failed to list data directory): (?!.{0,300}permission denied)/,
+      searchIn: 'message-and-error',
+    },
   ],
-  ruledOutBy: [etcdIsRunning],
+  ruledOutByLaterOutput: [etcdIsRunning],
   // A member with a file in place of its data directory also looks as if it had lost its data.
-  leadsTo: [...DOWN, 'already-bootstrapped'],
+  leadsTo: [...DOWNTIME_EFFECTS, 'already-bootstrapped'],
   instructions: [
     t`Correct --data-dir, or inspect its contents: they may be a cluster’s data.`,
     ifOthersHealthy(t`Move it aside and keep it.`),

@@ -5,7 +5,7 @@ import { t } from '../../../base/language.ts';
 import { anyOf } from '../../any-of.ts';
 import { etcdIsRunning } from '../../checks/contradictions.ts';
 import { forEachMember } from '../../checks/helpers.ts';
-import { type Cause, DOWN } from '../types.ts';
+import { type Cause, DOWNTIME_EFFECTS } from '../types.ts';
 
 /** Two members on one host with the same data directory: the first one has the lock. */
 const detectSharedDataDir = forEachMember((member, { members }) => {
@@ -44,8 +44,8 @@ export const dataDirLocked: Cause = {
     },
   ],
   checks: [detectSharedDataDir, detectTwoProcesses],
-  ruledOutBy: [etcdIsRunning],
-  leadsTo: DOWN,
+  ruledOutByLaterOutput: [etcdIsRunning],
+  leadsTo: DOWNTIME_EFFECTS,
   instructions: t`Find the other process and stop it, or give each its own directory.`,
   commands: ['pgrep -a etcd', 'sudo fuser -v /var/lib/etcd/member/snap/db'],
 };

@@ -7,7 +7,7 @@ import { etcdIsRunning, folderIsWritable } from '../../checks/contradictions.ts'
 import { forEachMember, inPastedText } from '../../checks/helpers.ts';
 import { formatDirective } from '../../checks/units.ts';
 import { quoteLine } from '../../engine/patterns.ts';
-import { type Cause, DOWN, ifContainer } from '../types.ts';
+import { type Cause, DOWNTIME_EFFECTS, ifContainer } from '../types.ts';
 
 /**
  * Finds a stopped member whose systemd user does not own the data. Without User=, etcd runs as root, and even root
@@ -116,18 +116,18 @@ export const dataDirNotWritable: Cause = {
     'apparmor-denied': t`If the owner and mode are correct and the audit log shows "avc: denied", SELinux is denying access.`,
   },
   patterns: [
-    { match: /without desired (?:file )?permission/, on: 'text', certainty: 'proved' },
+    { match: /without desired (?:file )?permission/, searchIn: 'message-and-error', certainty: 'proved' },
     {
       match: anyCaseOf([
         /cannot (?:access|write to) (?:data|member|WAL) directory: .{0,300}?(?:permission denied|operation not permitted)/,
         /cannot (?:open|create|access|touch|remove|change)[^:]{0,30} ['"‘]?[^\s'"]{0,200}etcd[^\s'"]{0,200}['"’]?: (?:Permission denied|Operation not permitted)/,
       ]),
-      on: 'text',
+      searchIn: 'message-and-error',
     },
     {
       match:
         /(?:mkdir|open|rename|chmod|unlinkat|remove|stat|lstat|fdatasync|flock) (?<dir>[^\s:"]{1,300}): (?:permission denied|operation not permitted)/,
-      on: 'text',
+      searchIn: 'message-and-error',
       values: ({ groups }) => ({ path: groups?.dir ?? '' }),
       // Counts only a failed mkdir, a path that looks like etcd's data, or a line that mentions the data directory.
       when: ({ raw }, { 0: matchedText, groups }) =>
@@ -139,10 +139,9 @@ export const dataDirNotWritable: Cause = {
     },
   ],
   checks: [detectWrongUnitUser, detectUnwritableDataDir, detectForeignDataOwner, detectWindowsDenial],
-  ruledOutBy: [folderIsWritable, etcdIsRunning],
-  // This cause's rank among the consequences of an event that the user mentions; 1 is the likeliest.
-  suggestedBy: { restored: 7, 'disk-lost': 5 },
-  leadsTo: DOWN,
+  ruledOutByLaterOutput: [folderIsWritable, etcdIsRunning],
+  rankAfterEvent: { restored: 7, 'disk-lost': 5 },
+  leadsTo: DOWNTIME_EFFECTS,
   instructions: [
     t`Make the user that etcd runs as the directory’s owner, with mode 0700.`,
     ifContainer(t`In Kubernetes, use fsGroup.`),

@@ -12,7 +12,7 @@ import { listNamedReleases } from '../../checks/releases.ts';
 import type { Evidence, LogLine } from '../../evidence.ts';
 import { listSentences } from '../../queries.ts';
 import { REPLACE_WITH_PROFILE } from '../remedies.ts';
-import { type Cause, type Check, DOWN, ifOthersHealthy } from '../types.ts';
+import { type Cause, type Check, DOWNTIME_EFFECTS, ifOthersHealthy } from '../types.ts';
 import { detectAlarm } from './shared.ts';
 
 const detectInconsistentData = detectAlarm('CORRUPT', ({ name }) => name);
@@ -120,8 +120,8 @@ export const dataInconsistent: Cause = {
   patterns: [
     {
       match: /required revision is a future revision/,
-      on: 'text',
-      blames: 'nobody',
+      searchIn: 'message-and-error',
+      blames: 'unknown',
       summary: t`A member is lagging, or an older snapshot was restored while clients kept running.`,
     },
     {
@@ -139,13 +139,13 @@ export const dataInconsistent: Cause = {
         /(?:revision|compact revision) from follower must be less/,
       ]),
       certainty: 'proved',
-      blames: 'nobody',
+      blames: 'unknown',
     },
   ],
   checks: [detectInconsistentData, detectDifferingData, detectReportedDifference],
-  ruledOutBy: [alarmIsOff],
-  suggestedBy: { restored: 5 },
-  leadsTo: DOWN,
+  ruledOutByLaterOutput: [alarmIsOff],
+  rankAfterEvent: { restored: 5 },
+  leadsTo: DOWNTIME_EFFECTS,
   instructions: [
     t`Take a snapshot of a good member and find the member whose hash differs.`,
     ifOthersHealthy(t`Remove that member, move its data aside and add it again; then disarm the alarm.`),

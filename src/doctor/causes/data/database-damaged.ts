@@ -18,7 +18,7 @@ import {
   RESTORE_SNAPSHOT,
   RESTORE_WITH_PROFILE,
 } from '../remedies.ts';
-import { type Cause, type Check, DOWN, ifOthersHealthy, ifQuorumLost } from '../types.ts';
+import { type Cause, type Check, DOWNTIME_EFFECTS, ifOthersHealthy, ifQuorumLost } from '../types.ts';
 import { findUpgradeFrom2, SNAPSHOT_FILE_MISSING } from './shared.ts';
 
 /** The user writes that the cluster has a single member. */
@@ -55,10 +55,10 @@ const detectDamagedSingle: Check = inPastedText((evidence) => {
   const [line] = damageLines;
   const singleMemberMention =
     listSentences(evidence).find((each) => SINGLE_MEMBER.test(each) && !OTHER_MEMBERS.test(each)) ??
-    // Milvus, Pulsar and others have a single etcd in standalone mode. etcd's own log lines (`isOwn`) do not count.
+    // Milvus, Pulsar and others have a single etcd in standalone mode. etcd's own log lines do not count.
     lines.find(
-      ({ raw, isOwn }) =>
-        isOwn !== true &&
+      ({ raw, isLoggedByEtcd }) =>
+        isLoggedByEtcd !== true &&
         /\b(?:milvus|pulsar|apisix)\b.*\bstandalone\b|\bstandalone\b.*\b(?:milvus|pulsar|apisix)\b/i.test(raw),
     )?.raw;
   if (line === undefined || singleMemberMention === undefined) return [];
@@ -167,7 +167,7 @@ export const databaseDamaged: Cause = {
     },
     {
       match: /^(?:read .{0,40})?unexpected EOF$/,
-      on: 'error',
+      searchIn: 'error',
       certainty: 'possible',
       when: ({ raw }) => /\bwal\b/i.test(raw),
     },
@@ -220,9 +220,9 @@ export const databaseDamaged: Cause = {
     },
   ],
   checks: [detectDatabaseBehind, detectDamagedSingle, detectShortDatabase],
-  ruledOutBy: [etcdIsRunning],
-  suggestedBy: { downgraded: 4, 'power-cut': 1 },
-  leadsTo: DOWN,
+  ruledOutByLaterOutput: [etcdIsRunning],
+  rankAfterEvent: { downgraded: 4, 'power-cut': 1 },
+  leadsTo: DOWNTIME_EFFECTS,
   instructions: [
     ifOthersHealthy(
       t`Remove this member, move its data directory aside, add it again and start it with --initial-cluster-state=existing.`,

@@ -9,7 +9,7 @@ import { t } from '../../../base/language.ts';
 import { clusterIsHealthy } from '../../checks/contradictions.ts';
 import type { LogLine, MemberEvidence } from '../../evidence.ts';
 import { findMember } from '../../queries.ts';
-import { type Cause, type Check, DOWN, type Observation, onlyIf } from '../types.ts';
+import { type Cause, type Check, DOWNTIME_EFFECTS, type Observation, onlyIf } from '../types.ts';
 import { CHECK_DISK } from './shared.ts';
 
 const RAFT_STATE = /^newRaft .{1,400} lastindex: (\d+),/;
@@ -62,8 +62,8 @@ export const logBehindDatabase: Cause = {
   title: t`A member has lost part of its log and cannot finish starting`,
   explanation: t`etcd cuts off a damaged write-ahead log at startup. If the database already has the lost entries, etcd skips the same number of new ones. Since 3.6, it serves no clients until then, and adds one entry every 7 seconds.`,
   checks: [detectShortLog],
-  ruledOutBy: [clusterIsHealthy],
-  leadsTo: [...DOWN, 'start-timeout', 'silent-port', 'majority-lost'],
+  ruledOutByLaterOutput: [clusterIsHealthy],
+  leadsTo: [...DOWNTIME_EFFECTS, 'start-timeout', 'silent-port', 'majority-lost'],
   instructions: [
     WAIT_FOR_LOG,
     onlyIf(

@@ -86,7 +86,7 @@ export const quotaExceeded: Cause = {
     { match: /database space exceeded|\bNOSPACE\b|exceeded backend quota|etcdserver: no space/, certainty: 'proved' },
   ],
   checks: [detectExceededQuota, detectForgottenAlarm, detectReturningAlarm],
-  ruledOutBy: [alarmIsOff],
+  ruledOutByLaterOutput: [alarmIsOff],
   instructions: t`Compact to the current revision ("revision" in the JSON output; the table shows only the raft index), defragment one member at a time and disarm the alarm; then enable auto-compaction (--auto-compaction-retention) or raise the quota (recommended maximum: 8 GiB).`,
   commands: [
     'etcdctl endpoint status -w json',

@@ -136,7 +136,7 @@ export const restoredElsewhere: Cause = {
   title: t`etcd is not using the directory that the snapshot was restored into`,
   explanation: t`A restore writes to the directory you specify. etcd reads from its --data-dir, which in a container is a host directory only if one is mounted there.`,
   checks: [detectOtherFolder, detectUnmountedFolder],
-  suggestedBy: { restored: 2 },
+  rankAfterEvent: { restored: 2 },
   instructions: t`Point --data-dir at the restored directory. In a manifest, change the volume’s hostPath and leave --data-dir as is.`,
   approach: t`Put the restored data where etcd expects it.`,
 };

@@ -4,7 +4,7 @@ import { t } from '../../../base/language.ts';
 import { quoteStatement } from '../../context/support.ts';
 import { quoteLine } from '../../engine/patterns.ts';
 import type { Evidence } from '../../evidence.ts';
-import { type Cause, type Check, DOWN } from '../types.ts';
+import { type Cause, type Check, DOWNTIME_EFFECTS } from '../types.ts';
 import { DEFAULT_MEMBER_ID, RESTORE_COMMAND } from './shared.ts';
 
 /** What a member logs when it publishes its name, but is not in its own member list. */
@@ -47,8 +47,8 @@ export const restoredWithoutNames: Cause = {
   title: t`This member is not in the restored data: restore the snapshot again with its name and address`,
   explanation: t`A restore creates a new cluster from a snapshot and writes its members into the data. Without flags, that is a single member, "default" at http://localhost:2380. etcdctl 3.4, which many distributions ship, writes members only where versions up to 3.5 read them, so 3.6 finds none.`,
   checks: [detectUnknownSelf],
-  suggestedBy: { restored: 1 },
-  leadsTo: DOWN,
+  rankAfterEvent: { restored: 1 },
+  leadsTo: DOWNTIME_EFFECTS,
   instructions: t`Compare etcd’s --name and --initial-advertise-peer-urls with the values passed to the restore.`,
   commands: [({ settings }) => settings],
   approach: t`Restore again from an intact snapshot, into a new directory, with each member’s own settings.`,

@@ -106,7 +106,7 @@ export const snapshotRestore: Cause = {
     },
   ],
   checks: [detectRestoredAlone, detectTerminalCopy],
-  suggestedBy: { restored: 3 },
+  rankAfterEvent: { restored: 3 },
   instructions: [
     t`Restore into a new, empty directory with this member’s own --name, --initial-cluster and --initial-advertise-peer-urls. A plain database copy needs --skip-hash-check.`,
     ifQuorumLost(t`Use "etcdutl snapshot restore", or "etcdctl snapshot restore" on etcd 3.4.`),

@@ -19,10 +19,9 @@ const detectFreeSpace: Check = inPastedText((evidence) => {
   const sentenceWithSize = sentences.find((each) => SIZE.test(each) && ABOUT_FILE.test(each));
   const describesFreeSpace =
     sentences.some((each) => IS_COMPACTED.test(each)) && sentences.some((each) => DOES_NOT_SHRINK.test(each));
-  // `isOwn` marks etcd's own log lines.
   const hasOtherFault = lines.some(
-    ({ raw, isOwn }) =>
-      /space exceeded|NOSPACE/.test(raw) || (isOwn === true && /panic|fatal|x509|no space left/.test(raw)),
+    ({ raw, isLoggedByEtcd }) =>
+      /space exceeded|NOSPACE/.test(raw) || (isLoggedByEtcd === true && /panic|fatal|x509|no space left/.test(raw)),
   );
   if (sentenceWithSize === undefined || !describesFreeSpace || hasOtherFault) return [];
   return { text: t`You wrote: "${sentenceWithSize}"` };

@@ -14,9 +14,9 @@ export const caExpired: Cause = {
     'certificate-expired': t`If the expiry in the log line matches the certificate’s own notAfter, only the certificate has expired.`,
   },
   // From "openssl verify": error 10 means expired, and any depth above 0 is a CA.
-  patterns: [{ match: /error 10 at [1-9] depth/, certainty: 'proved', blames: 'nobody' }],
+  patterns: [{ match: /error 10 at [1-9] depth/, certainty: 'proved', blames: 'unknown' }],
   checks: [checkHandshakes],
-  ruledOutBy: [certificateIsValid],
+  ruledOutByLaterOutput: [certificateIsValid],
   leadsTo: ['certificate-expired'],
   instructions: [
     t`Renew the CA with the same key and name, or rotate it: first trust both CAs on every host, then issue certificates from the new CA, then remove the old one.`,

@@ -132,9 +132,9 @@ export const certificateExpired: Cause = {
     buildDatePattern('after', { instructions: ['…', RENEW_REMOTES] }),
     {
       match: DATE_WITHOUT_TIMES,
-      on: 'text',
+      searchIn: 'message-and-error',
       certainty: 'possible',
-      blames: 'other',
+      blames: 'other-end',
       instructions: ['…', RENEW_REMOTES],
     },
     {
@@ -155,11 +155,11 @@ export const certificateExpired: Cause = {
         'verify error:num=10:',
         'error 10 at 0 depth',
       ]),
-      blames: 'other',
+      blames: 'other-end',
     },
   ],
   checks: [checkHandshakes, checkOtherMembers('expired'), detectClientsOnMembers, detectPrintedExpiry],
-  ruledOutBy: [certificateIsValid],
+  ruledOutByLaterOutput: [certificateIsValid],
   blocksRequests: true,
   suggestedByClient: suspectApiServer,
   instructions: [

@@ -122,23 +122,28 @@ export const clockWrong: Cause = {
   patterns: [
     {
       match: DATE_ERROR,
-      on: 'text',
+      searchIn: 'message-and-error',
       certainty: 'proved',
       summary: t`The time on HOST is $1, so every certificate appears not yet valid there.`,
       when: (_line, { groups }) => groups?.order === 'before' && isAbsurdTime(groups.now),
     },
-    { match: DRIFT, on: 'text', blames: 'nobody', when: (_line, _match, lines) => !hasErrors(lines) },
+    {
+      match: DRIFT,
+      searchIn: 'message-and-error',
+      blames: 'unknown',
+      when: (_line, _match, lines) => !hasErrors(lines),
+    },
     // etcd itself does not need exact clocks: next to errors, clock drift is rarely their cause.
     {
       match: DRIFT,
-      on: 'text',
+      searchIn: 'message-and-error',
       certainty: 'possible',
-      blames: 'nobody',
+      blames: 'unknown',
       when: (_line, _match, lines) => hasErrors(lines),
     },
   ],
   checks: [checkHandshakes, detectRefusalByDates, detectClockDrift, detectPrintedClockError],
-  suggestedBy: { rebooted: 3, 'power-cut': 3 },
+  rankAfterEvent: { rebooted: 3, 'power-cut': 3 },
   leadsTo: ['certificate-not-yet-valid', 'certificate-expired'],
   instructions: t`Set the clock and keep it in sync with a time service: chrony, systemd-timesyncd or, on Alpine, ntpd. On a Pi, it must start before etcd.`,
   commands: ['date -u', 'sudo timedatectl set-ntp true', 'timedatectl timesync-status'],

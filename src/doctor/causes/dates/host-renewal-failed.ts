@@ -20,7 +20,7 @@ export const hostRenewalFailed: Cause = {
   title: t`Automatic certificate renewal is failing on a host`,
   explanation: t`The profile sets renewOnHosts: each host asks Vault to sign new certificates after two thirds of the old ones’ lifetime, and retries hourly. The old certificates stay in use and will expire if renewal keeps failing.`,
   checks: [detectRenewalFailure],
-  suggestedBy: { 'certificates-changed': 8 },
+  rankAfterEvent: { 'certificates-changed': 8 },
   leadsTo: ['certificate-expired'],
   instructions: [
     t`In the meantime, renew the certificates from this computer.`,

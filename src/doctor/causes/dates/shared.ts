@@ -19,8 +19,8 @@ const LONG_AGO = Date.UTC(2016, 0, 1);
  */
 export const buildDatePattern = (order: 'after' | 'before', rule: Omit<Pattern, 'match'>): Pattern => ({
   match: DATE_ERROR,
-  on: 'text',
-  blames: 'other',
+  searchIn: 'message-and-error',
+  blames: 'other-end',
   ...rule,
   when: (line, match, lines) =>
     match.groups?.order === order && !isAbsurdTime(match.groups.now) && (rule.when?.(line, match, lines) ?? true),

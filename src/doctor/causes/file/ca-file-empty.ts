@@ -2,7 +2,7 @@
 
 import { t } from '../../../base/language.ts';
 import { anyCaseOf } from '../../any-of.ts';
-import { chainIsVerified, endedEtcdIsRunning, refusingMemberIsHealthy } from '../../checks/contradictions.ts';
+import { chainIsVerified, etcdRunsAfterFatalError, refusingMemberIsHealthy } from '../../checks/contradictions.ts';
 import { checkFiles } from '../../checks/files.ts';
 import { isRefusedGateway } from '../../checks/refused-usage.ts';
 import { ifText } from '../../log/whole-text.ts';
@@ -35,20 +35,20 @@ export const caFileEmpty: Cause = {
     {
       // Go adds "(possibly because …)" if it has a CA of that name, so the file is not empty then.
       match: /^x509: certificate signed by unknown authority(?! \(p)/,
-      on: 'error',
+      searchIn: 'error',
       certainty: 'possible',
       when: (line, _match, lines) => line.side === 'acceptor' && !isRefusedGateway(line, lines),
     },
     {
       match: /No client certificate CA names sent/,
       certainty: 'possible',
-      blames: 'nobody',
+      blames: 'unknown',
       // If the handshake did not get that far, the server sent nothing at all.
       when: ifText((lines) => !lines.some(({ raw }) => /no peer certificate available/.test(raw))),
     },
   ],
   checks: [checkFiles],
-  ruledOutBy: [chainIsVerified, refusingMemberIsHealthy, endedEtcdIsRunning],
+  ruledOutByLaterOutput: [chainIsVerified, refusingMemberIsHealthy, etcdRunsAfterFatalError],
   leadsTo: ['wrong-ca'],
   instructions: t`Install the CA in PEM format, each block on its own lines, then restart the members one at a time: etcd reads its CA file only at startup.`,
   commands: ['openssl crl2pkcs7 -nocrl -certfile {file} | openssl pkcs7 -print_certs -noout'],

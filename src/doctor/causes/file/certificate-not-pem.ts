@@ -2,10 +2,10 @@
 
 import { t } from '../../../base/language.ts';
 import { anyOf } from '../../any-of.ts';
-import { endedEtcdIsRunning } from '../../checks/contradictions.ts';
+import { etcdRunsAfterFatalError } from '../../checks/contradictions.ts';
 import { checkFiles } from '../../checks/files.ts';
 import { checkHandshakes } from '../../checks/handshake-causes.ts';
-import { type Cause, DOWN } from '../types.ts';
+import { type Cause, DOWNTIME_EFFECTS } from '../types.ts';
 
 export const certificateNotPem: Cause = {
   id: 'certificate-not-pem',
@@ -15,12 +15,12 @@ export const certificateNotPem: Cause = {
   patterns: [
     {
       match: /tls: failed to find (?:any PEM data in (?:certificate|key) input|(?:certificate|key) PEM data$)/,
-      on: 'text',
+      searchIn: 'message-and-error',
       certainty: 'proved',
     },
     {
       match: /in certificate input after skipping PEM blocks of the following types: \[(?:TRUSTED|X509) CERTIFICATE\b/,
-      on: 'text',
+      searchIn: 'message-and-error',
       certainty: 'proved',
     },
     {
@@ -30,17 +30,17 @@ export const certificateNotPem: Cause = {
         /tls: failed to parse (?:client )?certificate/,
         /asn1: (?:structure|syntax) error/,
       ]),
-      on: 'text',
+      searchIn: 'message-and-error',
       certainty: 'proved',
-      blames: 'nobody',
+      blames: 'unknown',
     },
-    { match: /remote error: tls: error decoding message/, on: 'text' },
+    { match: /remote error: tls: error decoding message/, searchIn: 'message-and-error' },
   ],
   checks: [checkFiles, checkHandshakes],
   // Finer faults that the shared checks distinguish, and that are reported as this cause.
   covers: ['key-not-pem', 'certificate-malformed'],
-  ruledOutBy: [endedEtcdIsRunning],
-  leadsTo: DOWN,
+  ruledOutByLaterOutput: [etcdRunsAfterFatalError],
+  leadsTo: DOWNTIME_EFFECTS,
   instructions: [
     t`Check the file and copy it again from its source; reissue the certificate if it breaks a rule.`,
     t`"openssl x509" converts a certificate that is binary (DER) or has a different label or a byte-order mark. "openssl pkcs12" extracts the key from a PKCS#12 file.`,

@@ -17,7 +17,7 @@ export const crlNotReadable: Cause = {
         /x509: (?:malformed (?:tbs )?crl|malformed reasonCode|unsupported crl|trailing data after CRL)/,
         'failed to parse CRL',
       ]),
-      on: 'text',
+      searchIn: 'message-and-error',
       certainty: 'proved',
     },
   ],

@@ -4,11 +4,11 @@ import { posix } from 'node:path';
 import { t } from '../../../base/language.ts';
 import { countEdits } from '../../../base/nearest.ts';
 import { anyCaseOf } from '../../any-of.ts';
-import { endedEtcdIsRunning, fileExists } from '../../checks/contradictions.ts';
+import { etcdRunsAfterFatalError, fileExists } from '../../checks/contradictions.ts';
 import { checkFiles } from '../../checks/files.ts';
 import type { LogLine } from '../../evidence.ts';
 import { listFacts } from '../../printed/later.ts';
-import { type Cause, type Check, DOWN, ifContainer, type Observation } from '../types.ts';
+import { type Cause, type Check, DOWNTIME_EFFECTS, ifContainer, type Observation } from '../types.ts';
 import { FILE_PATH, isNotDataFile } from './shared.ts';
 
 /** A path as the value of a setting. */
@@ -18,11 +18,11 @@ const PATH_IN_SETTING =
 const PARTIAL_LISTING = /[*?|]|\bgrep\b|\bhead\b/;
 const MAX_TYPOS = 2;
 
-/** The paths in pasted settings. Log lines of etcd or its client (`isOwn`) are no settings, and are skipped. */
+/** The paths in pasted settings. Log lines of etcd or its client are no settings, and are skipped. */
 const listConfiguredPaths = (lines: readonly LogLine[]): string[] => [
   ...new Set(
     lines
-      .filter(({ isOwn }) => isOwn !== true)
+      .filter(({ isLoggedByEtcd }) => isLoggedByEtcd !== true)
       .flatMap(({ raw }) => [...raw.matchAll(PATH_IN_SETTING)].flatMap(({ groups }) => groups?.path ?? [])),
   ),
 ];
@@ -70,13 +70,18 @@ export const fileMissing: Cause = {
       match: new RegExp(
         `\\b(?:open|stat|lstat|read) ${FILE_PATH}(?<!\\/proc\\/.{1,200}): (?:no such file or directory|not a directory|too many levels of symbolic links|The system cannot find)`,
       ),
-      on: 'text',
+      searchIn: 'message-and-error',
       certainty: 'proved',
       when: isNotDataFile,
       title: t`The file {file} does not exist`,
     },
     // `isManual`: no replay is offered for this error.
-    { match: new RegExp(`\\bread ${FILE_PATH}: is a directory`), on: 'text', certainty: 'proved', isManual: true },
+    {
+      match: new RegExp(`\\bread ${FILE_PATH}: is a directory`),
+      searchIn: 'message-and-error',
+      certainty: 'proved',
+      isManual: true,
+    },
     { match: new RegExp(`ENOENT: no such file or directory, open '${FILE_PATH}'`), certainty: 'proved' },
     // The errors of ls, cat and openssl. The path is matched in a lookbehind, which is fast even on a text of slashes.
     { match: /: No such file(?<=(?<file>\/[^\s:"']{1,300}\.(?:pem|crt|key|cer|cert))['’]?[^:]{0,40}: No such file)/ },
@@ -99,8 +104,8 @@ export const fileMissing: Cause = {
   checks: [checkFiles, detectUnlistedFile],
   // A finer fault that the shared checks distinguish, and that is reported as this cause.
   covers: ['file-is-directory'],
-  ruledOutBy: [fileExists, endedEtcdIsRunning],
-  leadsTo: DOWN,
+  ruledOutByLaterOutput: [fileExists, etcdRunsAfterFatalError],
+  leadsTo: DOWNTIME_EFFECTS,
   instructions: [
     t`Put the file in place or correct the path.`,
     ifContainer(

@@ -1,10 +1,10 @@
 /** Cause: the user that etcd runs as may not read a certificate, key or configuration file. */
 
 import { t } from '../../../base/language.ts';
-import { endedEtcdIsRunning, fileIsReadable } from '../../checks/contradictions.ts';
+import { etcdRunsAfterFatalError, fileIsReadable } from '../../checks/contradictions.ts';
 import { checkFiles } from '../../checks/files.ts';
 import { citeLine } from '../../checks/helpers.ts';
-import { type Cause, type Check, DOWN, ifContainer, type Observation } from '../types.ts';
+import { type Cause, type Check, DOWNTIME_EFFECTS, ifContainer, type Observation } from '../types.ts';
 import { FILE_PATH, isNotDataFile } from './shared.ts';
 
 const CONFIG_FILE_DENIED = /\bopen (?<file>\/[^\s:"]{1,300}\.(?:ya?ml|conf|json|env)): permission denied/;
@@ -20,8 +20,7 @@ const detectUnreadableConfig: Check = ({ lines }) =>
     return {
       ...citeLine(line),
       title: t`etcd is not allowed to read its configuration file {config}`,
-      // `isOwn`: the line is in etcd's own log format, not another program's report of the error.
-      certainty: line.isOwn ? 'proved' : 'likely',
+      certainty: line.isLoggedByEtcd ? 'proved' : 'likely',
       // The value is named {config}, because an unreadable certificate in the same folder would replace {file}.
       values: { config: file },
       instructions: t`Let the user that etcd runs as read the file and traverse every parent directory. The file contains no keys, so mode 0644 is fine.`,
@@ -42,7 +41,7 @@ export const fileUnreadable: Cause = {
       match: new RegExp(
         `\\b(?:open|stat|lstat|read) ${FILE_PATH}: (?:permission denied|operation not permitted|Access is denied)`,
       ),
-      on: 'text',
+      searchIn: 'message-and-error',
       title: t`etcd is not allowed to read {file}`,
       // HOST becomes the host that logged the line, and $1 the path.
       summary: t`The service user on HOST cannot read $1.`,
@@ -55,10 +54,9 @@ export const fileUnreadable: Cause = {
     },
   ],
   checks: [checkFiles, detectUnreadableConfig],
-  ruledOutBy: [fileIsReadable, endedEtcdIsRunning],
-  // If the user mentions changed certificates, this cause ranks sixth among the likely consequences.
-  suggestedBy: { 'certificates-changed': 6 },
-  leadsTo: DOWN,
+  ruledOutByLaterOutput: [fileIsReadable, etcdRunsAfterFatalError],
+  rankAfterEvent: { 'certificates-changed': 6 },
+  leadsTo: DOWNTIME_EFFECTS,
   instructions: [
     t`Make the service user the file’s owner (keys 0600, certificates 0644), and check that it can traverse every parent directory.`,
     ifContainer(t`In Kubernetes: set fsGroup, or defaultMode 0440 on the secret.`),

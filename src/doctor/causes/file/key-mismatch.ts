@@ -1,11 +1,11 @@
 /** Cause: a private key does not belong to the first certificate in the certificate file. */
 
 import { t } from '../../../base/language.ts';
-import { endedEtcdIsRunning } from '../../checks/contradictions.ts';
+import { etcdRunsAfterFatalError } from '../../checks/contradictions.ts';
 import { checkFiles } from '../../checks/files.ts';
 import { checkHandshakes } from '../../checks/handshake-causes.ts';
 import { listFacts } from '../../printed/later.ts';
-import { type Cause, type Check, DOWN } from '../types.ts';
+import { type Cause, type Check, DOWNTIME_EFFECTS } from '../types.ts';
 
 /** Compares the pasted digests of a certificate's and a key's public key ("openssl … -modulus | openssl md5"). */
 const detectOtherKey: Check = ({ printed = [] }) => {
@@ -27,22 +27,30 @@ export const keyMismatch: Cause = {
   explanation: t`This certificate and key are not a pair: the files were mixed up, or only one was renewed. Or the file starts with a CA: Go compares the key with the first certificate only, so the member’s certificate must come first, then the intermediates.`,
   confusedWith: { 'key-not-parsable': t`If openssl cannot read the key, the key file is the problem.` },
   patterns: [
-    { match: /tls: private key (?:type )?does not match public key/, on: 'text' },
-    { match: /tls: invalid signature by the (?:server|client) certificate/, on: 'text', blames: 'other' },
+    { match: /tls: private key (?:type )?does not match public key/, searchIn: 'message-and-error' },
+    {
+      match: /tls: invalid signature by the (?:server|client) certificate/,
+      searchIn: 'message-and-error',
+      blames: 'other-end',
+    },
     {
       match:
         /key values mismatch|KEY_VALUES_MISMATCH|x509_check_private_key|inconsistencies between private key and cert/i,
       certainty: 'proved',
     },
     // Java does not check that its key matches its certificate, so it is etcd that rejects the handshake's signature.
-    { match: /remote error: tls: error decrypting message/, on: 'text', when: ({ side }) => side !== 'acceptor' },
+    {
+      match: /remote error: tls: error decrypting message/,
+      searchIn: 'message-and-error',
+      when: ({ side }) => side !== 'acceptor',
+    },
   ],
   checks: [checkFiles, checkHandshakes, detectOtherKey],
   // A finer fault that the shared checks distinguish, and that is reported as this cause.
   covers: ['certificate-order'],
-  ruledOutBy: [endedEtcdIsRunning],
-  suggestedBy: { 'certificates-changed': 3 },
-  leadsTo: DOWN,
+  ruledOutByLaterOutput: [etcdRunsAfterFatalError],
+  rankAfterEvent: { 'certificates-changed': 3 },
+  leadsTo: DOWNTIME_EFFECTS,
   instructions: [
     t`Install a matching certificate and key, with the certificate first in its file.`,
     t`They match if their public keys have the same hash.`,

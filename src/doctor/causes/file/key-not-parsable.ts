@@ -2,9 +2,9 @@
 
 import { t } from '../../../base/language.ts';
 import { anyCaseOf, anyOf } from '../../any-of.ts';
-import { endedEtcdIsRunning } from '../../checks/contradictions.ts';
+import { etcdRunsAfterFatalError } from '../../checks/contradictions.ts';
 import { checkFiles } from '../../checks/files.ts';
-import { type Cause, DOWN } from '../types.ts';
+import { type Cause, DOWNTIME_EFFECTS } from '../types.ts';
 
 export const keyNotParsable: Cause = {
   id: 'key-not-parsable',
@@ -18,7 +18,7 @@ export const keyNotParsable: Cause = {
         /x509: (?:unknown private key type|invalid (?:\w+ |elliptic curve )?private key|decryption password incorrect|failed to parse (?:EC |private )?key)/,
         'tls: found unknown private key type in PKCS#8 wrapping',
       ]),
-      on: 'text',
+      searchIn: 'message-and-error',
       certainty: 'proved',
     },
     {
@@ -33,13 +33,13 @@ export const keyNotParsable: Cause = {
         /tls: unsupported (?:certificate )?(?:curve|key)/,
         /x509: unsupported (?:public|private) key/,
       ]),
-      on: 'text',
+      searchIn: 'message-and-error',
       certainty: 'proved',
     },
     // curl and openssl prompt for the passphrase; etcd and etcdctl cannot.
     {
       match: /^Enter (?:PEM pass ?phrase|pass phrase for )|private key is encrypted/,
-      blames: 'nobody',
+      blames: 'unknown',
       title: t`The key is encrypted with a passphrase`,
     },
     { match: /bad.decrypt|bad.password.read|interrupted or cancelled/i, certainty: 'proved' },
@@ -59,8 +59,8 @@ export const keyNotParsable: Cause = {
   checks: [checkFiles],
   // A finer fault that the shared checks distinguish, and that is reported as this cause.
   covers: ['key-kind-unsupported'],
-  ruledOutBy: [endedEtcdIsRunning],
-  leadsTo: [...DOWN, 'self-signed-server', 'certificate-not-pem'],
+  ruledOutByLaterOutput: [etcdRunsAfterFatalError],
+  leadsTo: [...DOWNTIME_EFFECTS, 'self-signed-server', 'certificate-not-pem'],
   instructions: [
     t`Remove the key’s passphrase or, if it has none, install the correct key file.`,
     t`If the key type is unsupported, generate a new key (ECDSA P-256 is a good choice) and get a certificate for it.`,

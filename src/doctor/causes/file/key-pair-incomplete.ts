@@ -2,14 +2,14 @@
 
 import { t } from '../../../base/language.ts';
 import { anyOf } from '../../any-of.ts';
-import { endedEtcdIsRunning } from '../../checks/contradictions.ts';
+import { etcdRunsAfterFatalError } from '../../checks/contradictions.ts';
 import { hasAutoTls } from '../../checks/handshakes.ts';
 import { forEachMember } from '../../checks/helpers.ts';
 import { findUnsetVariable } from '../../compose-settings.ts';
 import { CLIENT, findSetting, formatSetting, getSettingUrls, isSettingGiven } from '../../queries.ts';
 import { forEachPort } from '../protocol/shared.ts';
 import { SETTING_REMEDIES } from '../remedies.ts';
-import { type Cause, type Check, DOWN } from '../types.ts';
+import { type Cause, type Check, DOWNTIME_EFFECTS } from '../types.ts';
 
 /**
  * Finds an https listener with neither certificate nor key. etcd then refuses to start: "TLS key/cert must be provided
@@ -55,7 +55,7 @@ export const keyPairIncomplete: Cause = {
   patterns: [
     {
       match: /(?:Client)?KeyFile and (?:Client)?CertFile must both be present[^[]{0,40}(?<have>\[[^\]]*\]?)?/,
-      on: 'text',
+      searchIn: 'message-and-error',
       certainty: 'proved',
     },
     {
@@ -65,7 +65,7 @@ export const keyPairIncomplete: Cause = {
         'tls: no certificates configured',
         'tls: neither Certificates',
       ]),
-      on: 'text',
+      searchIn: 'message-and-error',
       certainty: 'proved',
     },
     {
@@ -74,8 +74,8 @@ export const keyPairIncomplete: Cause = {
     },
   ],
   checks: [detectIncompleteKeyPair, detectIncompleteClientPair, detectHttpsWithoutFiles],
-  ruledOutBy: [endedEtcdIsRunning],
-  leadsTo: DOWN,
+  ruledOutByLaterOutput: [etcdRunsAfterFatalError],
+  leadsTo: DOWNTIME_EFFECTS,
   instructions: t`Set both: --cert-file with --key-file, --peer-cert-file with --peer-key-file, etcdctl --cert with --key. In YAML, put them under client-transport-security and peer-transport-security.`,
   commands: [({ select }) => select('Environment', 'EnvironmentFiles', 'ExecStart')],
   fixedBy: 'replay',

@@ -23,7 +23,7 @@ export const opensslFailed: Cause = {
   family: 'file',
   title: t`openssl or cfssl cannot create the certificate: missing config section or malformed name list`,
   explanation: t`openssl reads a configuration file when it creates a CSR; Windows builds look for it in a directory that does not exist on Windows (/usr/local/ssl). A value starting with @ refers to a section of that file, in square brackets. subjectAltName entries are comma-separated. cfssl reads the usages from the profile named by -profile, and cfssljson only passes on cfssl’s output.`,
-  patterns: withDefaults({ on: 'text', blames: 'nobody' }, [
+  patterns: withDefaults({ searchIn: 'message-and-error', blames: 'unknown' }, [
     {
       match: anyCaseOf([
         /(?:can't open config file: |Unable to load config info from |Can't open "?)[^\s"]{1,200}\.(?:cnf|conf)\b/,

@@ -4,7 +4,7 @@ import { t } from '../../../base/language.ts';
 import { citeLine } from '../../checks/helpers.ts';
 import { quoteLine } from '../../engine/patterns.ts';
 import { listFacts } from '../../printed/later.ts';
-import { type Cause, type Check, DOWN, type Observation } from '../types.ts';
+import { type Cause, type Check, DOWNTIME_EFFECTS, type Observation } from '../types.ts';
 import { describeMode, isClosed } from './shared.ts';
 
 const DENIED = /\bopen (?<file>\/[^\s:"']{1,300}): permission denied/i;
@@ -43,7 +43,7 @@ export const pathClosed: Cause = {
   title: t`etcd cannot open a world-readable file`,
   explanation: t`To open a file, a user must also be able to traverse every parent directory. SELinux checks labels instead of modes, and a host directory has the wrong label for a container. A container may also run etcd as a non-root user, with a different view of the directory.`,
   checks: [detectClosedPath],
-  leadsTo: DOWN,
+  leadsTo: DOWNTIME_EFFECTS,
   instructions: [
     t`Check the file’s parent directories: each needs "x" for etcd’s user.`,
     t`With SELinux (a dot after the mode in "ls -l"), mount the directory into a container with :Z, and restore the default labels on a service’s files (restorecon).`,

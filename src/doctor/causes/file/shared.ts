@@ -35,7 +35,7 @@ export const detectSystemError =
     const linesOfKnownBugs = detectMessageFault(evidence).flatMap(({ lines = [] }) => lines);
     return evidence.lines
       .filter((line) => reason.test(line.raw) && isAboutFile(line) && !linesOfKnownBugs.includes(line))
-      .map((line) => ({ ...citeLine(line), certainty: line.isOwn ? 'proved' : 'likely' }));
+      .map((line) => ({ ...citeLine(line), certainty: line.isLoggedByEtcd ? 'proved' : 'likely' }));
   };
 
 /** The execute bit for users that neither own the file nor are in its group. */

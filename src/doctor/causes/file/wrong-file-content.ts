@@ -2,13 +2,13 @@
 
 import { t } from '../../../base/language.ts';
 import { anyOf } from '../../any-of.ts';
-import { endedEtcdIsRunning } from '../../checks/contradictions.ts';
+import { etcdRunsAfterFatalError } from '../../checks/contradictions.ts';
 import { checkFiles } from '../../checks/files.ts';
 import { checkHandshakes } from '../../checks/handshake-causes.ts';
 import { inPastedText } from '../../checks/helpers.ts';
 import type { MemberEvidence } from '../../evidence.ts';
 import { getSettingValue } from '../../queries.ts';
-import { type Cause, type Check, DOWN, type Observation } from '../types.ts';
+import { type Cause, type Check, DOWNTIME_EFFECTS, type Observation } from '../types.ts';
 
 type Files = Partial<Record<'ca' | 'certificate' | 'key', string>>;
 
@@ -53,20 +53,20 @@ export const wrongFileContent: Cause = {
   explanation: t`The file is valid, but it is the wrong one: a key instead of a certificate or vice versa, the same file for both, the CSR instead of the signed certificate, or the CA certificate instead of the member’s own. The CA key should not be on that host.`,
   patterns: [
     // The CA given as certificate, in the options of any client.
-    { match: /(?:--cert|\bcert_cert|--[a-z-]*certfile)[= ]["']?\S{0,200}\bca\.(?:crt|pem)\b/, blames: 'nobody' },
+    { match: /(?:--cert|\bcert_cert|--[a-z-]*certfile)[= ]["']?\S{0,200}\bca\.(?:crt|pem)\b/, blames: 'unknown' },
     {
       match: anyOf([
         /tls: (?:failed to find .{0,60}PEM block.{0,60} after skipping PEM blocks of the following types: (?<types>\[(?!(?:TRUSTED|X509) CERTIFICATE\b)[^\]]*\])|found a certificate rather than a key|failed to find certificate PEM data in certificate input, but did find a private key|failed to find PEM block with type ending in)/,
         'PEM inputs may have been switched',
       ]),
-      on: 'text',
+      searchIn: 'message-and-error',
       certainty: 'proved',
     },
   ],
   checks: [checkFiles, checkHandshakes, detectFileInTwoRoles],
   covers: ['ca-as-certificate'],
-  ruledOutBy: [endedEtcdIsRunning],
-  leadsTo: [...DOWN, 'certificate-not-pem', 'wrong-ca', 'server-san-missing', 'peer-without-client-auth'],
+  ruledOutByLaterOutput: [etcdRunsAfterFatalError],
+  leadsTo: [...DOWNTIME_EFFECTS, 'certificate-not-pem', 'wrong-ca', 'server-san-missing', 'peer-without-client-auth'],
   instructions: t`Point each setting at the right file: the certificate, key and CA may be swapped. The first line of each PEM block shows its type.`,
   commands: ['grep -h BEGIN CERTIFICATE-FILE KEY-FILE CA-FILE'],
   fixedBy: 'replay',

@@ -8,7 +8,7 @@ import { quoteLine } from '../../engine/patterns.ts';
 import type { MemberEvidence } from '../../evidence.ts';
 import { isOnUnfitFileSystem, LACKS_RENAME } from '../../log/system-errors.ts';
 import { detectSystemError } from '../file/shared.ts';
-import { type Cause, DOWN, ifContainer, ifOthersHealthy, type Remedy } from '../types.ts';
+import { type Cause, DOWNTIME_EFFECTS, ifContainer, ifOthersHealthy, type Remedy } from '../types.ts';
 import { findMount } from './shared.ts';
 
 const DISK_ERROR = anyCaseOf([
@@ -125,8 +125,8 @@ export const diskError: Cause = {
       ]),
     ),
   ],
-  suggestedBy: { 'power-cut': 2 },
-  leadsTo: [...DOWN, 'database-damaged'],
+  rankAfterEvent: { 'power-cut': 2 },
+  leadsTo: [...DOWNTIME_EFFECTS, 'database-damaged'],
   instructions: [
     t`Check the kernel log and copy the data directory to another disk. If only the file system is damaged ("structure needs cleaning"), unmount and repair it (fsck, xfs_repair); otherwise replace the disk.`,
     ifOthersHealthy(t`Then replace the member: it copies the data from the other members.`),

@@ -4,7 +4,7 @@ import { t } from '../../../base/language.ts';
 import { diskHasSpace, etcdIsRunning } from '../../checks/contradictions.ts';
 import { forEachMember } from '../../checks/helpers.ts';
 import { detectSystemError } from '../file/shared.ts';
-import { type Cause, DOWN } from '../types.ts';
+import { type Cause, DOWNTIME_EFFECTS } from '../types.ts';
 import { findMount } from './shared.ts';
 
 /** etcd preallocates log segments of 64 MB (wal.SegmentSizeBytes). */
@@ -31,8 +31,8 @@ export const diskFull: Cause = {
   explanation: t`etcd writes every change to disk before it responds. When the disk is full, it stops and cannot start until space is freed: a new log file alone needs 64 MB.`,
   patterns: [{ match: /no space left on device|ENOSPC|Disk quota exceeded/i, certainty: 'proved' }],
   checks: [detectFullDisk, detectSystemError(/There is not enough space on the disk|The disk is full/i)],
-  ruledOutBy: [diskHasSpace, etcdIsRunning],
-  leadsTo: [...DOWN, 'database-damaged', 'snapshot-restore'],
+  ruledOutByLaterOutput: [diskHasSpace, etcdIsRunning],
+  leadsTo: [...DOWNTIME_EFFECTS, 'database-damaged', 'snapshot-restore'],
   instructions: t`Free up space on that file system (old logs, images, journals; not etcd’s own files), then start etcd. Inodes can run out too.`,
   commands: ['df -h /var/lib/etcd', 'df -i /var/lib/etcd', ({ unit }) => unit && 'sudo journalctl --vacuum-size=200M'],
   remedies: {

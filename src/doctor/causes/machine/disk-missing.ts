@@ -4,7 +4,7 @@ import { formatList } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
 import { describeMisplacedData, findMissingDisks, MOVE_MISPLACED_DATA } from '../../checks/data-disk.ts';
 import { forEachMember } from '../../checks/helpers.ts';
-import { type Cause, DOWN } from '../types.ts';
+import { type Cause, DOWNTIME_EFFECTS } from '../types.ts';
 
 const detectMissingDisk = forEachMember((member) => {
   const missing = findMissingDisks(member);
@@ -38,7 +38,7 @@ export const diskMissing: Cause = {
   explanation: t`Without its disk, a mount point is an ordinary folder on the system’s own disk. A member that starts there has none of its data, and whatever it writes is hidden when the disk returns. A USB disk goes missing if its cable is loose or the power supply is too weak.`,
   checks: [detectMissingDisk],
   leadsTo: [
-    ...DOWN,
+    ...DOWNTIME_EFFECTS,
     'service-environment',
     'data-dir-not-writable',
     'already-bootstrapped',

@@ -4,7 +4,7 @@ import { t } from '../../../base/language.ts';
 import { anyCaseOf, anyOf } from '../../any-of.ts';
 import { forEachMember, matchFirst } from '../../checks/helpers.ts';
 import { detectSystemError } from '../file/shared.ts';
-import { type Cause, DOWN, type Pattern } from '../types.ts';
+import { type Cause, DOWNTIME_EFFECTS, type Pattern } from '../types.ts';
 
 /**
  * etcd reserves this many file descriptors for itself, and does not start with a lower limit (embed,
@@ -92,9 +92,9 @@ export const fdLimit: Cause = {
     detectSystemError(/too many open files|Insufficient system resources/i),
     matchFirst(THREAD_PATTERNS),
   ],
-  suggestedBy: { busy: 3 },
+  rankAfterEvent: { busy: 3 },
   // If etcd cannot open its ports or files at its start, it stops at once.
-  leadsTo: [...DOWN, 'silent-port'],
+  leadsTo: [...DOWNTIME_EFFECTS, 'silent-port'],
   instructions: [
     t`Count connections by client: a client that leaks connections exhausts any limit. Fix or stop that client first.`,
     t`Set LimitNOFILE=65536 in the unit, or raise TasksMax for threads, then daemon-reload and restart.`,

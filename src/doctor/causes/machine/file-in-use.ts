@@ -3,7 +3,7 @@
 import { t } from '../../../base/language.ts';
 import { anyCaseOf } from '../../any-of.ts';
 import { detectSystemError } from '../file/shared.ts';
-import { type Cause, DOWN } from '../types.ts';
+import { type Cause, DOWNTIME_EFFECTS } from '../types.ts';
 
 export const fileInUse: Cause = {
   id: 'file-in-use',
@@ -19,8 +19,8 @@ export const fileInUse: Cause = {
       ]),
     ),
   ],
-  suggestedBy: { repeats: 2 },
-  leadsTo: DOWN,
+  rankAfterEvent: { repeats: 2 },
+  leadsTo: DOWNTIME_EFFECTS,
   instructions: [
     t`Make sure that only one etcd uses this directory, and exclude it from virus scans, backups and search indexing. Then start etcd again.`,
     t`Do not delete etcd’s files manually.`,

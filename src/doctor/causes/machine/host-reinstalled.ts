@@ -5,7 +5,7 @@ import { t } from '../../../base/language.ts';
 import { describeProblem, type Recovery } from '../../../plan/recovery.ts';
 import { findLostHosts } from '../../checks/lost-hosts.ts';
 import { REPLACE_WITH_PROFILE, RESCUE, RESTORE_WITH_PROFILE } from '../remedies.ts';
-import { type Cause, type Check, DOWN, ifOthersHealthy, ifQuorumLost, type Remedy } from '../types.ts';
+import { type Cause, type Check, DOWNTIME_EFFECTS, ifOthersHealthy, ifQuorumLost, type Remedy } from '../types.ts';
 
 /**
  * The remedy for each state of the other members. `none`: all hosts are affected. `down`: they are stopped, but may form a
@@ -58,6 +58,6 @@ export const hostReinstalled: Cause = {
   title: t`A host was reinstalled, so its member is gone`,
   explanation: t`A fresh install has no etcd data. The member cannot simply start again under its old identity: it has forgotten its votes, so the cluster could lose committed writes. It must rejoin as a new member, or all members must be restored from a snapshot.`,
   checks: [detectBlankHosts, detectChangedKeys],
-  leadsTo: [...DOWN, 'peer-unreachable', 'majority-lost'],
+  leadsTo: [...DOWNTIME_EFFECTS, 'peer-unreachable', 'majority-lost'],
   ...REMEDIES.quorum,
 };

@@ -242,18 +242,26 @@ export const hostRestarted: Cause = {
   patterns: [
     {
       match: /failed liveness probe|Liveness probe failed/,
-      on: 'text',
+      searchIn: 'message-and-error',
       // A probe that lacks a certificate has a cause of its own.
       when: ifText((lines) => !hasTlsError(lines)),
     },
     // In a static pod, the signal comes from the kubelet.
-    { match: STOP_SIGNAL, on: 'text', when: ifText((lines) => detectManager(lines)?.kind === 'static-pod') },
-    { match: STOP_SIGNAL, on: 'text', certainty: 'possible', when: ifText((lines) => !isOrderlyStop(lines)) },
+    {
+      match: STOP_SIGNAL,
+      searchIn: 'message-and-error',
+      when: ifText((lines) => detectManager(lines)?.kind === 'static-pod'),
+    },
+    {
+      match: STOP_SIGNAL,
+      searchIn: 'message-and-error',
+      certainty: 'possible',
+      when: ifText((lines) => !isOrderlyStop(lines)),
+    },
   ],
   checks: [detectUnwantedStop, detectPackageUpgrade, detectNoStartAtBoot],
-  ruledOutBy: [etcdIsRunning],
-  // This cause's rank among the suspects (1 is the likeliest) if the user mentions such an event.
-  suggestedBy: { rebooted: 4, 'power-cut': 5 },
+  ruledOutByLaterOutput: [etcdIsRunning],
+  rankAfterEvent: { rebooted: 4, 'power-cut': 5 },
   leadsTo: ['member-down'],
   instructions: [
     t`Find out what stopped it and whether it is running again.`,

@@ -4,7 +4,7 @@ import { t } from '../../../base/language.ts';
 import { anyCaseOf } from '../../any-of.ts';
 import { inPastedText } from '../../checks/helpers.ts';
 import { quoteLine } from '../../engine/patterns.ts';
-import { type Cause, type Check, DOWN } from '../types.ts';
+import { type Cause, type Check, DOWNTIME_EFFECTS } from '../types.ts';
 
 const MEMORY = /\b(?:memory|ram|rss|swap\w*|oom)\b/i;
 const LARGE_GB = 2;
@@ -57,8 +57,8 @@ export const outOfMemory: Cause = {
     },
   ],
   checks: [detectLargeDatabase],
-  suggestedBy: { busy: 2, repeats: 3 },
-  leadsTo: DOWN,
+  rankAfterEvent: { busy: 2, repeats: 3 },
+  leadsTo: DOWNTIME_EFFECTS,
   instructions: t`Add memory or raise the limit (MemoryMax, the pod’s limit); 2 GB is the minimum alongside Kubernetes. Defragment the database if it is large.`,
   commands: ['free -m', ({ select }) => select('MemoryMax', 'LimitAS'), 'dmesg -T | grep -i oom'],
   fixedBy: 'replay',

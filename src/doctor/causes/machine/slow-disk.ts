@@ -211,7 +211,7 @@ export const slowDisk: Cause = {
         'server is likely overloaded',
         /disk.{0,20}too slow/,
       ]),
-      on: 'text',
+      searchIn: 'message-and-error',
     },
     {
       match: /failed to defragment .{0,80}deadline exceeded/i,
@@ -225,7 +225,7 @@ export const slowDisk: Cause = {
     { match: /took too long (?:to \w+ )?[([]\d[\d.]*s|took too long","took":"\d[\d.]*s/ },
     {
       match: /publish error: |failed to publish local member/,
-      on: 'text',
+      searchIn: 'message-and-error',
       summary: t`HOST is the leader, yet its own request timed out: its disk is not completing writes.`,
       when: (line, _match, lines) => wasLeaderThroughout(line, lines),
     },
@@ -237,13 +237,13 @@ export const slowDisk: Cause = {
     {
       match:
         /too many requests|overloaded network|dropped (?:internal )?Raft message|failed to send out heartbeat on time/,
-      on: 'text',
+      searchIn: 'message-and-error',
       certainty: 'possible',
       when: ({ raw }) => !/slow disk|publish/.test(raw),
     },
   ],
   checks: [detectMeasuredDisk, detectDiskLoad],
-  suggestedBy: { busy: 1, repeats: 4 },
+  rankAfterEvent: { busy: 1, repeats: 4 },
   instructions: [
     t`If the log shows "slow fdatasync" or "sync duration", put the data directory on a dedicated SSD and look for other writers. 99% of fsyncs should take less than 10 ms.`,
     t`fio measures this in its working directory: run it in an empty directory on etcd’s data disk and read "99.00th" under "fsync/fdatasync".`,

@@ -15,7 +15,7 @@ import { canReplace } from '../../fix/conditions.ts';
 import { ifText } from '../../log/whole-text.ts';
 import { listSentences } from '../../queries.ts';
 import { ADD_MEMBER, REJOIN_REMEDIES, REMOVE_MEMBER, REPLACE_WITH_PROFILE } from '../remedies.ts';
-import { type Cause, type Check, DOWN, ifOthersHealthy, ifQuorumLost, type Pattern } from '../types.ts';
+import { type Cause, type Check, DOWNTIME_EFFECTS, ifOthersHealthy, ifQuorumLost, type Pattern } from '../types.ts';
 
 /** Whether the text is about a pod with volumes of its own. Static pods do not count: they use a host directory. */
 const isAboutPod = (lines: readonly LogLine[]): boolean =>
@@ -46,14 +46,14 @@ const LOST_WITH_POD: Omit<Pattern, 'match'> = {
 const ALREADY_BOOTSTRAPPED: readonly Pattern[] = [
   {
     match: /member \S{1,40} has already been bootstrapped/,
-    on: 'text',
+    searchIn: 'message-and-error',
     certainty: 'proved',
     when: ifText(isAboutPod),
     ...LOST_WITH_POD,
   },
   {
     match: /member \S{1,40} has already been bootstrapped/,
-    on: 'text',
+    searchIn: 'message-and-error',
     certainty: 'proved',
     when: ifText((lines) => lines.some(({ raw }) => /\[PD:|\bpd-(?:server|ctl)\b|\btiup\b/.test(raw))),
     instructions: [
@@ -65,7 +65,7 @@ const ALREADY_BOOTSTRAPPED: readonly Pattern[] = [
     ],
     commands: ['pd-ctl -u http://PEER:2379 member', 'pd-ctl -u http://PEER:2379 health'],
   },
-  { match: /member \S{1,40} has already been bootstrapped/, on: 'text', certainty: 'proved' },
+  { match: /member \S{1,40} has already been bootstrapped/, searchIn: 'message-and-error', certainty: 'proved' },
 ];
 
 /** The user's words imply that the cluster has other members. */
@@ -82,7 +82,9 @@ const detectLostMember: Check = inPastedText(({ lines, userContext = [], printed
   const hasOthers = [...lossMentions, ...complaints].some(({ quote }) => HAS_OTHERS.test(quote));
   const downLines = lines.filter(({ raw }) => LOCAL_ETCD_DOWN.test(raw));
   // etcd's own errors outrank the user's description.
-  const isExplained = lines.some(({ isOwn, level }) => isOwn && level !== undefined && /warn|error|fatal/.test(level));
+  const isExplained = lines.some(
+    ({ isLoggedByEtcd, level }) => isLoggedByEtcd && level !== undefined && /warn|error|fatal/.test(level),
+  );
   const isStarted = printed.some(({ services = [] }) => services.some(({ isRunning }) => isRunning));
   if (lossMentions.length === 0 || downLines.length === 0 || !hasOthers || isExplained || isStarted) return [];
   return {
@@ -164,10 +166,9 @@ export const alreadyBootstrapped: Cause = {
   explanation: t`The member lost its data (a new disk, a different --data-dir, an unmounted volume) and starts as if the cluster were new. The other members still list it, and it cannot rejoin empty under its old identity. As long as they work, nothing is lost: it gets a new entry and copies the data from them.`,
   patterns: ALREADY_BOOTSTRAPPED,
   checks: [checkMembers, detectLostMember, detectEmptyReturn, detectEmptyFollower],
-  ruledOutBy: [etcdIsRunning],
-  // If the user mentions one of these events, this is its likeliest consequence (rank 1).
-  suggestedBy: { 'host-remade': 1, 'disk-lost': 1 },
-  leadsTo: DOWN,
+  ruledOutByLaterOutput: [etcdIsRunning],
+  rankAfterEvent: { 'host-remade': 1, 'disk-lost': 1 },
+  leadsTo: DOWNTIME_EFFECTS,
   instructions: [
     t`If the data is elsewhere, correct --data-dir.`,
     ifOthersHealthy(

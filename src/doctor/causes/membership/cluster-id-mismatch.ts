@@ -304,9 +304,7 @@ const detectEarlierStart: Check = inPastedText((evidence) => {
     ],
     lines: [
       ...mismatchLines,
-      ...evidence.lines.filter(
-        ({ raw, isOwn: hasEtcdLogFormat }) => hasEtcdLogFormat !== true && FOLLOW_UP_ERROR.test(raw),
-      ),
+      ...evidence.lines.filter(({ raw, isLoggedByEtcd }) => isLoggedByEtcd !== true && FOLLOW_UP_ERROR.test(raw)),
     ],
     instructions: areSettingsEqual
       ? instructions
@@ -323,10 +321,10 @@ export const clusterIdMismatch: Cause = {
   patterns: [
     {
       match: /cluster ID mismatch|cluster-id mismatch|mismatched cluster id/i,
-      on: 'text',
+      searchIn: 'message-and-error',
       certainty: 'proved',
       // Both ends log the mismatch, so the line does not show which member is the wrong one.
-      blames: 'nobody',
+      blames: 'unknown',
     },
   ],
   checks: [
@@ -336,8 +334,7 @@ export const clusterIdMismatch: Cause = {
     detectRestoredCluster,
     detectEarlierStart,
   ],
-  // This cause's rank among the consequences of each event that the user may mention; 1 is the likeliest.
-  suggestedBy: { restored: 4, 'host-remade': 3, 'disk-lost': 3 },
+  rankAfterEvent: { restored: 4, 'host-remade': 3, 'disk-lost': 3 },
   instructions: [
     t`Check that --initial-cluster and --initial-cluster-token are identical on all hosts. Also check which member has an old data directory ("the server is already initialized as member before" in its log).`,
     t`If the host once belonged to another cluster, that cluster’s members keep connecting to it as long as they list it.`,

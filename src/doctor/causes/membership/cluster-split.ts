@@ -5,7 +5,7 @@ import { inPastedText } from '../../checks/helpers.ts';
 import { checkMembers } from '../../checks/membership.ts';
 import { quoteLine } from '../../engine/patterns.ts';
 import { ADD_MEMBER, MOVE_DATA, REMOVE_MEMBER, REPLACE_WITH_PROFILE } from '../remedies.ts';
-import { type Cause, type Check, DOWN, ifOthersHealthy } from '../types.ts';
+import { type Cause, type Check, DOWNTIME_EFFECTS, ifOthersHealthy } from '../types.ts';
 import { FORCE_NEW_CLUSTER, PERMANENTLY_REMOVED } from './shared.ts';
 
 /**
@@ -37,9 +37,8 @@ export const clusterSplit: Cause = {
   title: t`A member has split off and is running its own cluster`,
   explanation: t`The member was started with --force-new-cluster, so it dropped the other members and became its own leader. Members that connect to it are told they were removed, and stop. Data written to this member exists nowhere else.`,
   checks: [checkMembers, detectForgottenFlag],
-  // If the user mentions removing a member, this cause ranks third among the likely consequences.
-  suggestedBy: { 'member-removed': 3 },
-  leadsTo: [...DOWN, 'member-removed', 'cluster-id-mismatch'],
+  rankAfterEvent: { 'member-removed': 3 },
+  leadsTo: [...DOWNTIME_EFFECTS, 'member-removed', 'cluster-id-mismatch'],
   instructions: [
     t`Stop this member immediately: client writes to it do not reach the other members. Remove --force-new-cluster from its settings. Then start the other members, which still form a cluster.`,
     ifOthersHealthy(

@@ -6,7 +6,7 @@ import { anyOf } from '../../any-of.ts';
 import { citeLine } from '../../checks/helpers.ts';
 import { quoteLine } from '../../engine/patterns.ts';
 import type { Evidence, LogLine } from '../../evidence.ts';
-import { type Cause, type Check, DOWN, type RemedyStep } from '../types.ts';
+import { type Cause, type Check, DOWNTIME_EFFECTS, type RemedyStep } from '../types.ts';
 
 /** etcd's refusal to downgrade. Up to 3.4 the versions are in the message, later in log fields. */
 const DOWNGRADE_REFUSED = anyOf([
@@ -64,8 +64,7 @@ const detectOlderProgram: Check = (evidence) =>
           : []),
         quoteLine(line),
       ],
-      // `isOwn`: the line is in etcd's own log format, not quoted by another program.
-      certainty: line.isOwn ? 'proved' : 'likely',
+      certainty: line.isLoggedByEtcd ? 'proved' : 'likely',
       ...(usesKubeadm(evidence)
         ? {
             instructions: [startNewerVersion, ...KUBEADM_STEPS],
@@ -91,7 +90,7 @@ export const dataNewerThanProgram: Cause = {
   explanation: t`etcd records the cluster version in its data, and older versions refuse to read it. So etcd does not start after a binary, package or image is rolled back (including when kubeadm reverts an upgrade). The data is intact.`,
   patterns: [{ match: /experimental-v3demo cannot be disabled once it is enabled/ }],
   checks: [detectOlderProgram],
-  suggestedBy: { downgraded: 1 },
-  leadsTo: [...DOWN, 'service-restarts'],
+  rankAfterEvent: { downgraded: 1 },
+  leadsTo: [...DOWNTIME_EFFECTS, 'service-restarts'],
   instructions: t`Start the newer version again on the same data.`,
 };

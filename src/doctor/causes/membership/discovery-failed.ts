@@ -7,7 +7,7 @@ import { anyCaseOf } from '../../any-of.ts';
 import { quoteLine } from '../../engine/patterns.ts';
 import type { Evidence, LogLine } from '../../evidence.ts';
 import { getSettingUrls } from '../../queries.ts';
-import { type Cause, type Check, DOWN } from '../types.ts';
+import { type Cause, type Check, DOWNTIME_EFFECTS } from '../types.ts';
 
 interface SrvRecord {
   /** _etcd-server or _etcd-server-ssl */
@@ -113,7 +113,7 @@ export const discoveryFailed: Cause = {
     },
     {
       match: /discovery: (?:size key (?:is bad|not found)|token not found|invalid (?:peer )?URL)|bad discovery cluster/,
-      on: 'text',
+      searchIn: 'message-and-error',
       instructions: [
         t`The service has no valid cluster at this URL: the URL is mistyped, too old or was created without a size. Create a new URL for your cluster size and use it on all members.`,
         t`Or list all members in --initial-cluster, which needs no discovery service.`,
@@ -121,7 +121,7 @@ export const discoveryFailed: Cause = {
     },
     {
       match: /discovery: found duplicate name|member with duplicated name has/,
-      on: 'text',
+      searchIn: 'message-and-error',
       instructions: t`Two members registered with the same --name ("default" if unset). Give each a unique name and start all members with a new discovery URL, because the service keeps old registrations.`,
       commands: [({ settings }) => settings],
     },
@@ -135,13 +135,13 @@ export const discoveryFailed: Cause = {
         'cannot find local etcd member',
         /(?:no such host|error).{0,60}_etcd-(?:server|client)/,
       ]),
-      on: 'text',
+      searchIn: 'message-and-error',
       // "Discovery token is ignored since …" is a harmless message of a member that already has data.
       when: ({ raw }) => !/ignored since/.test(raw),
     },
   ],
   checks: [detectWrongRecords],
-  leadsTo: DOWN,
+  leadsTo: DOWNTIME_EFFECTS,
   instructions: t`Use --initial-cluster with all members, or correct the SRV records.`,
   commands: ['dig +short SRV _etcd-server-ssl._tcp.DOMAIN'],
 };

@@ -2,7 +2,7 @@
 
 import { t } from '../../../base/language.ts';
 import { anyCaseOf } from '../../any-of.ts';
-import { type Cause, DOWN } from '../types.ts';
+import { type Cause, DOWNTIME_EFFECTS } from '../types.ts';
 import { ASK_OTHERS, ASK_PEER, JOIN_WITHOUT_DISCOVERY, RESTART_DISCOVERY } from './shared.ts';
 
 export const discoveryRegistered: Cause = {
@@ -17,11 +17,11 @@ export const discoveryRegistered: Cause = {
         /could not find va(?:li|il)d cluster configuration/,
         'discovery: found duplicate id',
       ]),
-      on: 'text',
+      searchIn: 'message-and-error',
       certainty: 'proved',
     },
   ],
-  leadsTo: DOWN,
+  leadsTo: DOWNTIME_EFFECTS,
   instructions: [
     t`If its data is somewhere else, correct --data-dir.`,
     ASK_OTHERS,

@@ -2,7 +2,7 @@
 
 import { t } from '../../../base/language.ts';
 import { anyOf } from '../../any-of.ts';
-import { type Cause, DOWN } from '../types.ts';
+import { type Cause, DOWNTIME_EFFECTS } from '../types.ts';
 
 export const discoveryUnreachable: Cause = {
   id: 'discovery-unreachable',
@@ -19,11 +19,11 @@ export const discoveryUnreachable: Cause = {
         'error while waiting for peers',
         /discovery: (?:too many retries|bad discovery endpoint|failed to connect)/,
       ]),
-      on: 'text',
+      searchIn: 'message-and-error',
     },
     { match: /discovery: (?:error #|cluster status check)/, certainty: 'possible' },
   ],
-  leadsTo: DOWN,
+  leadsTo: DOWNTIME_EFFECTS,
   instructions: [
     t`Test the discovery URL from this host with curl. If it is only reachable through a proxy, set --discovery-proxy.`,
     t`The quickest fix needs no service: remove --discovery and list all members in --initial-cluster, identically on every host.`,

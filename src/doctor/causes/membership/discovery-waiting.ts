@@ -5,7 +5,7 @@ import { t } from '../../../base/language.ts';
 import type { LogLine } from '../../evidence.ts';
 import { memoizeByLog } from '../../log/whole-text.ts';
 import { listFacts } from '../../printed/later.ts';
-import { type Cause, type Check, DOWN } from '../types.ts';
+import { type Cause, type Check, DOWNTIME_EFFECTS } from '../types.ts';
 
 const WAITING_MESSAGE = /found (?<found>\d+) peer\(s\), waiting for (?<missing>\d+) more/;
 /** The same message since 3.4, with the numbers in log fields. The second form is that of v3 discovery. */
@@ -58,7 +58,7 @@ const detectDiscoveryWait: Check = ({ lines, printed = [] }) => {
   return {
     title: t`etcd is not serving clients: waiting for ${formatCount(missing, 'member')} to register with the discovery service`,
     text: t`${found} of ${size} members have registered: the discovery URL was created for ${size}. etcd is waiting for ${missing} more.`,
-    certainty: line.isOwn ? 'proved' : 'likely',
+    certainty: line.isLoggedByEtcd ? 'proved' : 'likely',
     hosts: line.host === undefined ? [] : [line.host],
     values: { size: String(size), missing: String(missing), ...(url !== undefined && { url }) },
     // The wait also explains the errors of clients.
@@ -75,7 +75,7 @@ export const discoveryWaiting: Cause = {
   title: t`etcd is not serving clients: waiting for more members to register with the discovery service`,
   explanation: t`A discovery URL is created for a fixed number of members. Each member registers at first start, and the cluster forms only when all have registered. This is not a failure: ports and certificates are fine, and etcdctl times out because etcd is not serving yet.`,
   checks: [detectDiscoveryWait],
-  leadsTo: [...DOWN, 'silent-port', 'listens-elsewhere'],
+  leadsTo: [...DOWNTIME_EFFECTS, 'silent-port', 'listens-elsewhere'],
   instructions: [
     t`Start etcd on the missing hosts ({missing}) with the same discovery URL.`,
     t`If you want fewer than {size} members, create a new URL with the right size and start all members with it. No member has data yet, so nothing is lost. If you list all members in --initial-cluster, no discovery service is needed.`,

@@ -6,7 +6,7 @@ import { listMemberLists, type MemberList } from '../../checks/member-lists.ts';
 import { quoteLine } from '../../engine/patterns.ts';
 import type { Evidence } from '../../evidence.ts';
 import { parseUrl } from '../../queries.ts';
-import { type Cause, type Check, DOWN, type Observation } from '../types.ts';
+import { type Cause, type Check, DOWNTIME_EFFECTS, type Observation } from '../types.ts';
 
 /** Errors with which a cluster refuses a new member while it still lists the old entry. */
 const REFUSES_MEMBERS = /unhealthy cluster|not enough started members|Peer URLs already exists|duplicate node name/;
@@ -89,8 +89,8 @@ export const formerSelfListed: Cause = {
   title: t`This host cannot join: the cluster still lists it under its old name`,
   explanation: t`A reinstalled host gets a new member name, but the member list keeps the old entry with the same address. That member never returns: the cluster counts it as failed and rejects any other member with its address.`,
   checks: [detectFormerSelf],
-  suggestedBy: { 'host-remade': 2, 'disk-lost': 2 },
-  leadsTo: [...DOWN, 'reconfiguration-refused'],
+  rankAfterEvent: { 'host-remade': 2, 'disk-lost': 2 },
+  leadsTo: [...DOWNTIME_EFFECTS, 'reconfiguration-refused'],
   instructions: t`Compare the member list with your hosts’ names and addresses. Remove only the entry that matches no running host.`,
   commands: ['etcdctl member list -w table'],
   approach: t`Check that the other members are healthy, then remove the stale entry from the member list.`,

@@ -6,7 +6,7 @@ import { etcdIsRunning } from '../../checks/contradictions.ts';
 import { checkMembers } from '../../checks/membership.ts';
 import { memoizeByLog } from '../../log/whole-text.ts';
 import { SETTING_REMEDIES } from '../remedies.ts';
-import { type Cause, DOWN } from '../types.ts';
+import { type Cause, DOWNTIME_EFFECTS } from '../types.ts';
 
 const lacksSrvRecords = memoizeByLog((lines) => lines.some(({ raw }) => /error querying DNS SRV/.test(raw)));
 
@@ -19,14 +19,14 @@ export const initialClusterMismatch: Cause = {
     // The name contains $, % or {: a variable that was not expanded.
     {
       match: /couldn't find local name "(?<name>[^"]{0,60}[$%{][^"]{0,60})" in the initial cluster/,
-      on: 'text',
+      searchIn: 'message-and-error',
       certainty: 'proved',
       instructions: t`The name is literally {name}: the variable was not expanded. Use the real host name in --name and --initial-cluster. systemd expands only variables from the unit’s Environment and EnvironmentFile, and %H for the host name.`,
       commands: [({ settings }) => settings],
     },
     {
       match: /couldn't find local name "default" in the initial cluster/,
-      on: 'text',
+      searchIn: 'message-and-error',
       certainty: 'proved',
       instructions: [
         t`This member has no --name, so it is called "default". Set --name to the name that --initial-cluster lists for this host’s URL.`,
@@ -36,7 +36,7 @@ export const initialClusterMismatch: Cause = {
     },
     {
       match: /couldn't find local name "(?<name>[^"]{0,120})" in the initial cluster/,
-      on: 'text',
+      searchIn: 'message-and-error',
       certainty: 'proved',
       summary: t`The name of HOST, "$1", is not in its --initial-cluster.`,
     },
@@ -47,14 +47,14 @@ export const initialClusterMismatch: Cause = {
         /two members? with (?:same name|the given name)/,
         'member exists with identical ID',
       ]),
-      on: 'text',
+      searchIn: 'message-and-error',
       certainty: 'proved',
       summary: t`The --initial-cluster of HOST repeats a name or URL.`,
     },
     // The default URL in this error shows that the setting is missing. 7001 is the peer port of old releases.
     {
       match: /-(?<flag>initial-(?:advertise-peer-urls|cluster))[= ]\[?(?:\w+=)?http:\/\/localhost:(?:2380|7001)/,
-      on: 'text',
+      searchIn: 'message-and-error',
       certainty: 'proved',
       when: ({ message }) => /missing from|do not match|must include/.test(message),
       instructions: t`--{flag} has its default value, http://localhost:2380. Set --initial-advertise-peer-urls to the URL where the other members reach this member, and list the same URL after its name in --initial-cluster.`,
@@ -70,7 +70,7 @@ export const initialClusterMismatch: Cause = {
         'has different advertised URLs in the cluster',
         /forgot to set -?-?initial-(?:cluster|advertise-peer-urls)/,
       ]),
-      on: 'text',
+      searchIn: 'message-and-error',
       certainty: 'proved',
       // Two other causes have similar errors: a peer URL that differs from the cluster's member list, and missing SRV
       // records.
@@ -78,10 +78,10 @@ export const initialClusterMismatch: Cause = {
     },
   ],
   checks: [checkMembers],
-  ruledOutBy: [etcdIsRunning],
-  suggestedBy: { 'member-added': 3 },
+  ruledOutByLaterOutput: [etcdIsRunning],
+  rankAfterEvent: { 'member-added': 3 },
   // A member whose --initial-cluster differs from that of the others computes a different cluster ID.
-  leadsTo: [...DOWN, 'cluster-id-mismatch', 'no-existing-cluster'],
+  leadsTo: [...DOWNTIME_EFFECTS, 'cluster-id-mismatch', 'no-existing-cluster'],
   instructions: t`List each member once in --initial-cluster, exactly matching its --name and --initial-advertise-peer-urls.`,
   commands: [({ settings }) => settings, 'cat /etc/etcd/etcd.conf'],
   fixedBy: 'replay',

@@ -25,9 +25,9 @@ export const learner: Cause = {
   patterns: [
     {
       match: /etcdserver: too many learner members/,
-      on: 'text',
+      searchIn: 'message-and-error',
       certainty: 'proved',
-      blames: 'nobody',
+      blames: 'unknown',
       title: t`The cluster already has a learner and allows only one at a time`,
       instructions: t`Find the learner in the member list and start etcd on its host if it is not running. Promote it once it has caught up. Then add the next member.`,
       commands: ['etcdctl member list -w table', onlyIf('quorum', 'etcdctl member promote ID')],
@@ -39,13 +39,13 @@ export const learner: Cause = {
         'not yet been promoted from learner',
         'rpc not supported for learner',
       ]),
-      on: 'text',
+      searchIn: 'message-and-error',
       certainty: 'proved',
-      blames: 'nobody',
+      blames: 'unknown',
     },
   ],
   checks: [checkMembers, detectListedLearner],
-  suggestedBy: { 'member-added': 6 },
+  rankAfterEvent: { 'member-added': 6 },
   instructions: [
     t`Send requests to another member for now. On the learner’s host, check that etcd is running and can reach the other members; the end of its log shows the cause. Promote the learner once it has caught up.`,
     ifOthersHealthy(t`With kubeadm: remove the learner, run "kubeadm reset" on the new host, then join again.`),

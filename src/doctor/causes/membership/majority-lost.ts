@@ -308,8 +308,8 @@ export const majorityLost: Cause = {
   patterns: [
     {
       match: /all etcd pods are dead|lost quorum.*(?:etcd|cluster)|cluster is in failed state.*etcd/i,
-      on: 'text',
-      blames: 'nobody',
+      searchIn: 'message-and-error',
+      blames: 'unknown',
       when: ({ isProse }) => isProse !== true,
       title: t`All of this cluster’s pods are gone, and etcd-operator will not recreate it automatically`,
       instructions: [

@@ -3,7 +3,7 @@
 import { t } from '../../../base/language.ts';
 import { anyOf } from '../../any-of.ts';
 import { quoteLine } from '../../engine/patterns.ts';
-import { type Cause, type Check, DOWN, type Pattern } from '../types.ts';
+import { type Cause, type Check, DOWNTIME_EFFECTS, type Pattern } from '../types.ts';
 
 const CHECK_ALL_NODES = t`On each control plane node, check that etcd-manager is running and read the end of its log. A missing host often has no volume: check with your cloud provider that each etcd volume is attached and in its host’s zone.`;
 const KEEP_VOLUMES = t`Keep all volumes: they hold the data.`;
@@ -63,7 +63,7 @@ export const managerWaits: Cause = {
   title: t`etcd-manager is waiting for more control plane nodes`,
   explanation: t`On kOps clusters, etcd-manager starts etcd and adds and replaces members. It acts only while it is running on more than half of the control plane nodes, and removes a member only if another host is ready to replace it.`,
   checks: [detectWaitingManager],
-  leadsTo: DOWN,
+  leadsTo: DOWNTIME_EFFECTS,
   instructions: t`Check which control plane nodes run etcd-manager.`,
   commands: [({ status }) => status],
 };

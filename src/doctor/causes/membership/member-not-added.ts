@@ -10,7 +10,7 @@ import { quoteLine } from '../../engine/patterns.ts';
 import type { LogLine } from '../../evidence.ts';
 import { ifText } from '../../log/whole-text.ts';
 import { getSettingValue, parseInitialCluster } from '../../queries.ts';
-import { type Cause, type Check, DOWN, ifOthersHealthy, type Observation, onlyIf } from '../types.ts';
+import { type Cause, type Check, DOWNTIME_EFFECTS, ifOthersHealthy, type Observation, onlyIf } from '../types.ts';
 
 interface ListEntry {
   /** Empty until the member's first start. */
@@ -112,13 +112,13 @@ export const memberNotAdded: Cause = {
   patterns: [
     {
       match: /Name:([\w.-]+) (?=.{1,4000}Name:\1 ).{0,4000}member count is unequal/,
-      on: 'text',
+      searchIn: 'message-and-error',
       certainty: 'proved',
       summary: t`Several members have the same name ($1), so --initial-cluster counts them as one. Restart each with a unique --name, then update the list.`,
     },
     {
       match: /member count is unequal/,
-      on: 'text',
+      searchIn: 'message-and-error',
       certainty: 'proved',
       when: ifText((lines) => lines.some(({ raw }) => /\b(?:k3s|rke2)\b/i.test(raw))),
       title: t`The member list changed while this server was joining`,
@@ -132,7 +132,7 @@ export const memberNotAdded: Cause = {
     },
     {
       match: /member count is unequal/,
-      on: 'text',
+      searchIn: 'message-and-error',
       certainty: 'proved',
       when: ifText((lines) => lines.some(({ raw }) => /\bkubespray\b/i.test(raw))),
       instructions: [
@@ -141,12 +141,12 @@ export const memberNotAdded: Cause = {
       ],
       commands: ['etcdctl member list -w table'],
     },
-    { match: /member count is unequal/, on: 'text', certainty: 'proved' },
+    { match: /member count is unequal/, searchIn: 'message-and-error', certainty: 'proved' },
   ],
   checks: [checkMembers, detectRefusedList],
-  ruledOutBy: [memberIsListed, etcdIsRunning],
-  suggestedBy: { 'member-added': 1 },
-  leadsTo: DOWN,
+  ruledOutByLaterOutput: [memberIsListed, etcdIsRunning],
+  rankAfterEvent: { 'member-added': 1 },
+  leadsTo: DOWNTIME_EFFECTS,
   instructions: t`Compare --initial-cluster with the member list, and add the member if it is missing.`,
   commands: ['etcdctl member list', onlyIf('quorum', 'etcdctl member add NAME --peer-urls=https://ADDRESS:2380')],
   remedies: {

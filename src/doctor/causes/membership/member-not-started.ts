@@ -116,19 +116,18 @@ export const memberNotStarted: Cause = {
     // Rows of "member list": etcdctl 3, also as a table, and 2.
     {
       match: /^(?:\| )?[0-9a-f]{8,16}(?:,| \|) unstarted\b|^[0-9a-f]{8,16}: name= peerURLs=/,
-      blames: 'nobody',
+      blames: 'unknown',
       when: ifText(hasLostQuorum),
     },
     {
       match: /sent (?:Msg(?:Pre)?Vote|vote) request to [0-9a-f]{8,16}/,
-      blames: 'nobody',
+      blames: 'unknown',
       when: ifText(isOnlyPeerSilent),
     },
   ],
   checks: [detectUnstartedMember, detectAddedAndStuck, detectJoinedAndGone, detectFirstStart],
-  ruledOutBy: [memberIsListed, clusterIsHealthy],
-  // The fifth likeliest cause if the user mentions having added a member.
-  suggestedBy: { 'member-added': 5 },
+  ruledOutByLaterOutput: [memberIsListed, clusterIsHealthy],
+  rankAfterEvent: { 'member-added': 5 },
   leadsTo: ['member-down', 'silent-port', 'peer-unreachable'],
   instructions: [
     t`Before anything else, stop etcd on the member that has the data, and copy its data directory: it may be the only copy.`,

@@ -7,12 +7,16 @@ import { etcdIsRunning, memberIsListed } from '../../checks/contradictions.ts';
 import { inPastedText } from '../../checks/helpers.ts';
 import { checkMembers } from '../../checks/membership.ts';
 import { quoteLine } from '../../engine/patterns.ts';
+import type { Command } from '../../fix/service.ts';
 import { ifText } from '../../log/whole-text.ts';
 import { listFacts } from '../../printed/later.ts';
 import { listSentences } from '../../queries.ts';
 import { ADD_MEMBER, MOVE_DATA, REJOIN_REMEDIES, REPLACE_WITH_PROFILE } from '../remedies.ts';
-import { type Cause, type Check, DOWN, ifOthersHealthy, ifQuorumLost } from '../types.ts';
+import { type Cause, type Check, DOWNTIME_EFFECTS, ifOthersHealthy, ifQuorumLost } from '../types.ts';
 import { isOfStartScript, PERMANENTLY_REMOVED } from './shared.ts';
+
+/** Picks the command that prints etcd's settings under the host's service manager. */
+const showSettingsCommand: Command = ({ settings }) => settings;
 
 /** The member was removed and added again (its new entry is "unstarted"), but it still starts with its old data. */
 const detectFormerData: Check = inPastedText(({ lines }) => {
@@ -29,7 +33,7 @@ const detectFormerData: Check = inPastedText(({ lines }) => {
       ),
       t`Then start etcd with an empty data directory, --initial-cluster-state=existing and all members in --initial-cluster. It copies the data from the others.`,
     ],
-    commands: ['etcdctl --endpoints=PEER:2379 member list', ({ settings: showSettings }) => showSettings],
+    commands: ['etcdctl --endpoints=PEER:2379 member list', showSettingsCommand],
   };
 });
 
@@ -37,7 +41,7 @@ const detectFormerData: Check = inPastedText(({ lines }) => {
 const detectUnlistedPod: Check = ({ printed = [] }) => {
   const list = listFacts(printed, 'memberList').at(-1)?.fact ?? [];
   const isListed = (pod: string): boolean => list.some(({ name }) => name === pod);
-  // `services` also has the pods that kubectl printed.
+  // The rows of a pasted `kubectl get pods` are recorded as `services`, like the states of systemd units.
   const pods = listFacts(printed, 'services').flatMap(({ fact }) => fact);
   if (!pods.some(({ name, isRunning }) => isRunning && isListed(name))) return [];
   // Only the pods of a StatefulSet, whose names end with a number.
@@ -99,13 +103,14 @@ export const memberRemoved: Cause = {
         'data-dir used by this member must be removed',
         'membership: ID removed',
       ]),
-      on: 'text',
+      searchIn: 'message-and-error',
       certainty: 'proved',
-      blames: 'nobody',
+      blames: 'unknown',
     },
+    // --force-new-cluster removes all other members. In a removed member's data, that leaves none.
     {
       match: /panic: removed all voters/,
-      blames: 'nobody',
+      blames: 'unknown',
       title: t`A new cluster cannot be created from a removed member’s data`,
       instructions: [
         ifQuorumLost(
@@ -114,8 +119,8 @@ export const memberRemoved: Cause = {
         t`To rejoin this host, add it as a new member and start it with an empty data directory.`,
       ],
     },
-    // K3s and RKE2: this server's name is no longer in the member list. `has` captures that list, whose entries are
-    // NAME=URL with spaces between them.
+    // K3s and RKE2: this server's `name` is missing among those that the member list `has`:
+    // Found [pi1=https://10.0.0.11:2380 pi2=https://10.0.0.12:2380], expect: pi3=https://10.0.0.13:2380
     {
       match:
         /this server is an? not a member of the etcd cluster\. Found \[(?<has>.{0,2000}?)\], expect: (?<name>[\w.-]{1,253})=/,
@@ -124,16 +129,16 @@ export const memberRemoved: Cause = {
     // etcd logs every removal. It counts only if the removed member is the one that logs it.
     {
       match: /^removed member$/,
-      on: 'text',
-      blames: 'nobody',
+      searchIn: 'message-and-error',
+      blames: 'unknown',
       when: ({ fields }) =>
         fields['local-member-id'] !== undefined && fields['local-member-id'] === fields['removed-remote-peer-id'],
     },
     // A container's start script looks up the member ID stored on its volume, and the cluster no longer has that ID.
     {
       match: /etcdserver: member not found/,
-      on: 'text',
-      blames: 'nobody',
+      searchIn: 'message-and-error',
+      blames: 'unknown',
       when: ifText(isOfStartScript),
       instructions: [
         t`The Bitnami image removes a member when its pod stops, but keeps the old ID on the pod’s volume (member_id). It then looks for a member that no longer exists. Keep the volumes of all other pods: they hold the data.`,
@@ -147,19 +152,18 @@ export const memberRemoved: Cause = {
         ifOthersHealthy('kubectl delete pvc data-POD'),
       ],
     },
-    // A peer addresses this member by another ID than the one that the member has.
+    // A peer addresses this member by another ID than the one in its data, as after it was removed and added again.
     {
       match:
         /streaming request ignored \(ID mismatch|ignored streaming request; ID mismatch|to mismatch member|member ID mismatch/i,
-      on: 'text',
-      blames: 'nobody',
+      searchIn: 'message-and-error',
+      blames: 'unknown',
     },
   ],
   checks: [checkMembers, detectFormerData, detectUnlistedPod, detectConnectingNonMember],
-  ruledOutBy: [memberIsListed, etcdIsRunning],
-  // Events that the user may mention, each with this cause's rank among its consequences; 1 is the likeliest.
-  suggestedBy: { restored: 6, 'host-remade': 4, 'disk-lost': 4, 'member-removed': 1 },
-  leadsTo: DOWN,
+  ruledOutByLaterOutput: [memberIsListed, etcdIsRunning],
+  rankAfterEvent: { restored: 6, 'host-remade': 4, 'disk-lost': 4, 'member-removed': 1 },
+  leadsTo: DOWNTIME_EFFECTS,
   instructions: [
     t`If the member should stay removed, stop and disable the service.`,
     t`If it was added again, it is still using its old data. Check which directory its settings point to.`,

@@ -3,7 +3,7 @@
 import { t } from '../../../base/language.ts';
 import { quoteLine } from '../../engine/patterns.ts';
 import type { LogLine } from '../../evidence.ts';
-import { type Cause, type Check, DOWN } from '../types.ts';
+import { type Cause, type Check, DOWNTIME_EFFECTS } from '../types.ts';
 
 /** The error of K3s and RKE2. `has` captures the member list as NAME=URL pairs; `name` and `url` are this server's. */
 const NOT_A_MEMBER =
@@ -50,7 +50,7 @@ export const memberRenamed: Cause = {
   title: t`K3s starts etcd with a name that does not match its data`,
   explanation: t`At first start, a server writes its member name to a file next to etcd’s data. If that file is missing or comes from another host, the server uses a new name that is not in the member list.`,
   checks: [detectRenamedMember],
-  leadsTo: DOWN,
+  leadsTo: DOWNTIME_EFFECTS,
   instructions: t`Compare the file server/db/etcd/name with the member list.`,
   approach: t`Keep the data and restore the member’s old name.`,
 };

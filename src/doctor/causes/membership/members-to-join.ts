@@ -5,7 +5,7 @@
 import { t } from '../../../base/language.ts';
 import { readInitialCluster } from '../../log/pasted-settings.ts';
 import { memoizeByLog } from '../../log/whole-text.ts';
-import { type Cause, DOWN } from '../types.ts';
+import { type Cause, DOWNTIME_EFFECTS } from '../types.ts';
 
 /**
  * Returns the NAME=URL entries of the joining members, in the order in which they join. Empty unless each pasted list
@@ -31,7 +31,7 @@ export const membersToJoin: Cause = {
   patterns: [
     {
       match: /(?:--initial-cluster-state[= ]|\bETCD_INITIAL_CLUSTER_STATE=)["']?existing/,
-      blames: 'nobody',
+      blames: 'unknown',
       // Matches only the settings of the member that joins next, which is the last entry of its own list.
       when: (line, _match, lines) => {
         const last = readInitialCluster(line).at(-1);
@@ -43,8 +43,8 @@ export const membersToJoin: Cause = {
       },
     },
   ],
-  suggestedBy: { 'member-added': 2 },
-  leadsTo: DOWN,
+  rankAfterEvent: { 'member-added': 2 },
+  leadsTo: DOWNTIME_EFFECTS,
   isHarmless: true,
   instructions: [
     t`Next: on a running member, add {name} with "etcdctl member add" and the peer URL {url}. Then start {name} with its list and an empty data directory.`,

@@ -8,7 +8,7 @@ import { formatNames, isJoining, isNew } from '../../checks/membership.ts';
 import type { Evidence } from '../../evidence.ts';
 import { hasSeenData } from '../../fix/conditions.ts';
 import { memoizeByLog } from '../../log/whole-text.ts';
-import { type Cause, DOWN, type Observation } from '../types.ts';
+import { type Cause, DOWNTIME_EFFECTS, type Observation } from '../types.ts';
 
 const NO_CLUSTER = anyOf([
   /could not retrieve cluster information from the given (?:URLs|urls)/,
@@ -60,17 +60,17 @@ export const noExistingCluster: Cause = {
       commands: ['sudo ls /var/lib/rancher/k3s/server/db', 'kubectl get nodes -o wide'],
     },
     // The error makes this cause likely. The next pattern proves it, unless a TLS failure explains the error.
-    { match: NO_CLUSTER, on: 'text' },
+    { match: NO_CLUSTER, searchIn: 'message-and-error' },
     {
       match: NO_CLUSTER,
-      on: 'text',
+      searchIn: 'message-and-error',
       certainty: 'proved',
       when: ({ host }, _match, lines) => !listRefusedHosts(lines).has(host),
     },
   ],
   checks: [detectMissingCluster],
-  ruledOutBy: [etcdIsRunning],
-  leadsTo: DOWN,
+  ruledOutByLaterOutput: [etcdIsRunning],
+  leadsTo: DOWNTIME_EFFECTS,
   instructions: [
     t`New cluster: set --initial-cluster-state=new on all members. Existing cluster: fix the error in the earlier log lines, then start the member again.`,
     t`If the error is EOF, the other member closed the connection: look for "rejected connection" in its log at the same second.`,

@@ -10,7 +10,7 @@ import { listMovedMembers } from '../../checks/moved-peers.ts';
 import { listFacts } from '../../printed/later.ts';
 import { isLoopback, parseUrl } from '../../queries.ts';
 import { UPDATE_MEMBER, UPDATE_PEER_URLS } from '../remedies.ts';
-import { type Cause, type Check, DOWN, ifOthersHealthy, onlyIf } from '../types.ts';
+import { type Cause, type Check, DOWNTIME_EFFECTS, ifOthersHealthy, onlyIf } from '../types.ts';
 
 const JOIN_ATTEMPT = /control-plane-join|kubeadm join|\bmember add\b|\betcd cluster to be available/;
 
@@ -85,7 +85,7 @@ export const peerUrlNotRegistered: Cause = {
         'unmatched member while checking PeerURLs',
         /(?:error validating peerURLs)(?!.{0,4000}member count is unequal)/,
       ]),
-      on: 'text',
+      searchIn: 'message-and-error',
       certainty: 'proved',
     },
     // K3s and RKE2 compare the member list with their own name and address at each start. `has` is that list: if it
@@ -97,9 +97,9 @@ export const peerUrlNotRegistered: Cause = {
     },
   ],
   checks: [detectNewAddress, checkMembers, detectLoopbackPeer],
-  ruledOutBy: [etcdIsRunning],
-  suggestedBy: { 'address-changed': 8, 'member-added': 4 },
-  leadsTo: [...DOWN, 'listens-elsewhere', 'member-not-started'],
+  ruledOutByLaterOutput: [etcdIsRunning],
+  rankAfterEvent: { 'address-changed': 8, 'member-added': 4 },
+  leadsTo: [...DOWNTIME_EFFECTS, 'listens-elsewhere', 'member-not-started'],
   instructions: [
     t`Set --initial-advertise-peer-urls to the URL in the member list, or change the list with "member update".`,
     t`K3s and RKE2 use the host’s address, so restore the old address.`,

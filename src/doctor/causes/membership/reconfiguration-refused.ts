@@ -155,7 +155,7 @@ export const reconfigurationRefused: Cause = {
         'reconfigure breaks active quorum',
         'unexpected response status when trying to join etcd cluster: 500',
       ]),
-      on: 'text',
+      searchIn: 'message-and-error',
       certainty: 'proved',
       // Excludes errors about learners, which have their own cause, and the failed leadership transfer of a member that
       // stops while the others are down.
@@ -163,7 +163,7 @@ export const reconfigurationRefused: Cause = {
     },
   ],
   checks: [detectJoinedTogether, detectStuckChange, detectUnstartedMember],
-  ruledOutBy: [clusterIsHealthy],
+  ruledOutByLaterOutput: [clusterIsHealthy],
   instructions: [
     t`Start the member that was added last. Wait until all members are healthy, then retry. A learner can be promoted once it has caught up.`,
     t`Compare the member list with the running hosts. An entry for a host that was reset, deleted or reinstalled still counts: remove only that entry.`,

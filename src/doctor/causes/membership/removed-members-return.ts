@@ -9,7 +9,7 @@ import { type ListedMember, listMemberLists, type MemberList } from '../../check
 import { quoteLine } from '../../engine/patterns.ts';
 import type { Evidence, LogLine } from '../../evidence.ts';
 import { memoize } from '../../queries.ts';
-import { type Cause, type Check, DOWN } from '../types.ts';
+import { type Cause, type Check, DOWNTIME_EFFECTS } from '../types.ts';
 
 /** Members that etcd reads from its own data at a start. */
 interface StoredMember extends ListedMember {
@@ -87,8 +87,8 @@ export const removedMembersReturn: Cause = {
   title: t`Previously removed members reappeared after the upgrade to etcd 3.6`,
   explanation: t`etcd keeps two copies of its member list. Versions up to 3.5 use the older copy; 3.6 and later use the newer one, which in long-lived clusters still contains removed members. These count toward the quorum again, with the names and addresses of running members. 3.5.26 and later repair the newer copy.`,
   checks: [detectReturnedMembers],
-  suggestedBy: { upgraded: 3 },
-  leadsTo: [...DOWN, 'cluster-id-mismatch', 'member-removed', 'member-not-started'],
+  rankAfterEvent: { upgraded: 3 },
+  leadsTo: [...DOWNTIME_EFFECTS, 'cluster-id-mismatch', 'member-removed', 'member-not-started'],
   instructions: [
     t`Do not upgrade or remove any members now: these names belong to running members.`,
     t`If at least one member still runs 3.5, switch the 3.6 members back to 3.5 with the same data, then update all members to {release} or later. That version removes the old entries automatically.`,

@@ -14,7 +14,7 @@ import { quoteStatement } from '../../context/support.ts';
 import { quoteLine } from '../../engine/patterns.ts';
 import type { Evidence } from '../../evidence.ts';
 import { findUpgradeFrom2, SNAPSHOT_FILE_MISSING } from '../data/shared.ts';
-import { type Cause, type Check, DOWN, type Observation, onlyIf } from '../types.ts';
+import { type Cause, type Check, DOWNTIME_EFFECTS, type Observation, onlyIf } from '../types.ts';
 
 const REMOVE_V2_DATA = [
   t`If the member has old API (v2) keys, or v2 requests in its log, start it with 3.5 again (${BEFORE_NEXT['3.5']} or later) and remove enable-v2 from its settings. Remove or migrate any such keys.`,
@@ -94,7 +94,7 @@ export const versionIncompatible: Cause = {
   patterns: [
     {
       match: /server version is not allowed to join when downgrade is enabled/,
-      on: 'text',
+      searchIn: 'message-and-error',
       certainty: 'proved',
       values: (_match, { fields }) => ({ version: fields['target-cluster-version'] ?? '3.5' }),
       instructions: t`The cluster is downgrading to etcd {version} and allows no other version to join. Start {version} on this member too, or cancel the downgrade on a running member.`,
@@ -117,7 +117,7 @@ export const versionIncompatible: Cause = {
         /cannot (?:downgrade|upgrade) (?:from|to)/,
         'downgrade target version',
       ]),
-      on: 'text',
+      searchIn: 'message-and-error',
       certainty: 'proved',
       // The previous pattern handles that message.
       when: ({ message }) => !/is not allowed to join when/.test(message),
@@ -129,13 +129,13 @@ export const versionIncompatible: Cause = {
         'illegal v2store content',
         'v2-deprecation=',
       ]),
-      on: 'text',
+      searchIn: 'message-and-error',
       instructions: REMOVE_V2_DATA,
       commands: ['etcdutl check v2store --data-dir /var/lib/etcd'],
     },
     {
       match: /membership: too many learner members/,
-      on: 'text',
+      searchIn: 'message-and-error',
       certainty: 'proved',
       summary: t`Members that were once learners in 3.5 become learners again in 3.6: go back to 3.5, update all members to ${BEFORE_NEXT['3.5']} or later, then upgrade.`,
       instructions: [
@@ -146,7 +146,7 @@ export const versionIncompatible: Cause = {
     {
       match: /only supports external etcd version >= (?<least>\w(?:[\w.-]{0,18}\w)?)/,
       certainty: 'proved',
-      blames: 'nobody',
+      blames: 'unknown',
       summary: t`This kubeadm requires etcd $1 or later: install a release archive if your distribution does not ship it.`,
       instructions: [
         t`Upgrade the external etcd to {least} or later before you continue with kubeadm.`,
@@ -155,9 +155,9 @@ export const versionIncompatible: Cause = {
     },
   ],
   checks: [detectIncompatibleVersions, detectReturnedLearner, detectEtcd2Snapshot],
-  ruledOutBy: [clusterIsHealthy],
-  suggestedBy: { upgraded: 2, downgraded: 2 },
-  leadsTo: [...DOWN, 'no-existing-cluster'],
+  ruledOutByLaterOutput: [clusterIsHealthy],
+  rankAfterEvent: { upgraded: 2, downgraded: 2 },
+  leadsTo: [...DOWNTIME_EFFECTS, 'no-existing-cluster'],
   instructions: [
     t`Install the version that the cluster runs.`,
     UPGRADE_STEPWISE,

@@ -10,7 +10,7 @@ export const certificateOfOtherMember: Cause = {
   title: t`Several members share a certificate issued for only one of them`,
   explanation: t`The same certificate and key were copied to all members. The certificate covers only one member’s names and addresses, so it is rejected on connections from any other host.`,
   checks: [detectCopiedCertificate],
-  suggestedBy: { 'host-remade': 5 },
+  rankAfterEvent: { 'host-remade': 5 },
   leadsTo: ['peer-source-not-in-san', 'peer-san-missing', 'server-san-missing'],
   instructions: [
     t`Issue each member a certificate with its own addresses and names, or issue one certificate that covers all members.`,

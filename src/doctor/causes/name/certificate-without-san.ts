@@ -14,24 +14,24 @@ export const certificateWithoutSan: Cause = {
   patterns: [
     {
       match: /^x509: certificate relies on legacy Common Name field/,
-      on: 'error',
+      searchIn: 'error',
       certainty: 'proved',
-      blames: 'other',
+      blames: 'other-end',
     },
     // An IP address listed as a DNS name, in openssl's output.
-    { match: /\bDNS:(?<name>\d{1,3}(?:\.\d{1,3}){3})\b/, blames: 'nobody' },
+    { match: /\bDNS:(?<name>\d{1,3}(?:\.\d{1,3}){3})\b/, blames: 'unknown' },
     // The certificate's names (`has`) include the wanted name, but with a trailing dot.
     {
       match: /^x509: certificate is valid for (?<has>.{1,2000}), not (?<wanted>[^\s"\\]+)/,
-      on: 'error',
+      searchIn: 'error',
       certainty: 'proved',
-      blames: 'other',
+      blames: 'other-end',
       when: (_line, { groups }) => groups?.has?.split(', ').includes(`${groups.wanted}.`) === true,
     },
   ],
   checks: [checkHandshakes, checkPastedClients],
   covers: ['san-trailing-dot'],
-  ruledOutBy: [certificateHasName],
+  ruledOutByLaterOutput: [certificateHasName],
   leadsTo: ['server-san-missing', 'peer-san-missing'],
   instructions: t`Reissue the certificate with its names (DNS:) and addresses (IP:) as subject alternative names, without trailing dots. GODEBUG=x509ignoreCN=0 has had no effect since Go 1.17.`,
   commands: ['openssl x509 -in {file} -noout -subject -ext subjectAltName'],

@@ -17,8 +17,8 @@ export const peerSanMissing: Cause = {
     'server-san-missing': t`If the line comes from a client on the client port, the name is missing from the server certificate.`,
   },
   checks: [checkHandshakes, checkPastedClients, detectPrintedNameMissing('peer')],
-  ruledOutBy: [certificateHasName],
-  suggestedBy: { 'address-changed': 2, 'certificates-changed': 4 },
+  ruledOutByLaterOutput: [certificateHasName],
+  rankAfterEvent: { 'address-changed': 2, 'certificates-changed': 4 },
   instructions: [
     t`Reissue that member’s peer certificate with {name} in its SANs.`,
     t`If the peer URL is wrong instead, correct it with "etcdctl member update".`,

@@ -120,8 +120,8 @@ export const peerSourceNotInSan: Cause = {
   title: t`A member rejects a peer whose certificate does not cover its source address`,
   explanation: t`On the peer port, etcd checks more than the signature. The connection’s source address must be an IP address in the peer’s certificate, or one of the certificate’s DNS names must resolve to it on the receiving member. A member may connect from an unexpected address if its host has several addresses or uses NAT, a container network or a VPN.`,
   checks: [detectPeerSourceNotInSan],
-  ruledOutBy: [certificateHasName],
-  suggestedBy: { 'address-changed': 4 },
+  ruledOutByLaterOutput: [certificateHasName],
+  rankAfterEvent: { 'address-changed': 4 },
   instructions: [
     t`If the rejected address is that member’s own, reissue its peer certificate with it in the SANs.`,
     t`If the certificate has only DNS names, the receiving member must be able to resolve them through DNS or /etc/hosts; wildcards also need a reverse lookup (etcd-wizard handoff dns PROFILE --ptr).`,

@@ -54,12 +54,12 @@ export const serverSanMissing: Cause = {
     {
       match: /no alternative certificate subject name matches target host name '(?<name>[^']+)'/,
       certainty: 'proved',
-      blames: 'other',
+      blames: 'other-end',
     },
     {
       match: /certificate subject name '([^']+)' does not match target host ?name '(?<name>[^']+)'/,
       certainty: 'proved',
-      blames: 'other',
+      blames: 'other-end',
     },
     {
       // Group names must be unique. `getNamedGroups` drops the digit, so name2 and name3 also fill {name}.
@@ -89,13 +89,13 @@ export const serverSanMissing: Cause = {
         /(?:hostname|IP address) mismatch/,
       ]),
       certainty: 'proved',
-      blames: 'other',
+      blames: 'other-end',
     },
   ],
   checks: [checkHandshakes, detectClientNameErrors, checkPastedClients, detectPrintedNameMissing('client')],
-  ruledOutBy: [certificateHasName],
+  ruledOutByLaterOutput: [certificateHasName],
   blocksRequests: true,
-  suggestedBy: { 'address-changed': 3, 'certificates-changed': 5 },
+  rankAfterEvent: { 'address-changed': 3, 'certificates-changed': 5 },
   instructions: [
     t`Reissue the server certificate with {name} in its SANs, or connect to a name it already includes.`,
     t`With a profile: add the name to the host’s dnsNames or to certificates.extraSans; a replay reissues the certificate. etcd picks it up at the next handshake, without a restart.`,

@@ -24,9 +24,16 @@ export const addressMistyped: Cause = {
   family: 'network',
   title: t`An address is mistyped`,
   explanation: t`An IPv4 address has four numbers from 0 to 255. Anything else is treated as a host name, which no DNS server can resolve. Often an address was pasted twice or a dot is missing.`,
-  patterns: [{ match: FAILED_LOOKUP, on: 'text', certainty: 'proved', when: (_line, match) => isMistyped(match) }],
+  patterns: [
+    {
+      match: FAILED_LOOKUP,
+      searchIn: 'message-and-error',
+      certainty: 'proved',
+      when: (_line, match) => isMistyped(match),
+    },
+  ],
   checks: [detectMistypedAddress],
-  ruledOutBy: [nameResolves],
+  ruledOutByLaterOutput: [nameResolves],
   leadsTo: ['name-unknown', 'no-existing-cluster', 'service-restarts', 'silent-port', 'client-without-ca'],
   instructions: [
     t`Correct "{name}" wherever it is set: in every member’s --initial-cluster or in an endpoint.`,

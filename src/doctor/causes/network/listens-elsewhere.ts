@@ -27,7 +27,7 @@ import type { Cause, Check, Pattern, Remedy } from '../types.ts';
 /** A client dials port 2381, which kubeadm and K3s open only for metrics. */
 const METRICS_PORT: Pattern = {
   match: /(?:--endpoints?[= ]|"target":")[^\s"]{0,120}:2381\b/,
-  blames: 'nobody',
+  blames: 'unknown',
   when: ({ program }) => program !== 'etcd',
   title: t`The client connects to etcd’s metrics port, which serves no other requests`,
   instructions: t`Connect to port 2379 with https, the CA and a client certificate and key. Port 2381 serves only /metrics and /health.`,
@@ -237,8 +237,8 @@ export const listensElsewhere: Cause = {
     METRICS_PORT,
     {
       match: /connection refused/,
-      on: 'text',
-      blames: 'other',
+      searchIn: 'message-and-error',
+      blames: 'other-end',
       summary: t`REMOTE listens only on 127.0.0.1, so it refuses other hosts.`,
       // `line.port` is the kind of port, if the line shows it: 'client' or 'peer'.
       when: (line, _match, lines) => line.port !== 'peer' && dialsLoopbackOnlyPort(line, lines),
@@ -246,8 +246,8 @@ export const listensElsewhere: Cause = {
     // The text shows the listen URLs of the dialing member. The others were probably started the same way.
     {
       match: /connection refused/,
-      on: 'text',
-      blames: 'other',
+      searchIn: 'message-and-error',
+      blames: 'other-end',
       summary: t`The etcd in this text listens only on 127.0.0.1. REMOTE refuses other hosts, as it would if started the same way.`,
       when: (line, _match, lines) => line.port === 'peer' && dialsLoopbackOnlyPort(line, lines),
     },
@@ -259,7 +259,7 @@ export const listensElsewhere: Cause = {
         'invalid gRPC request content-type',
         'unexpected HTTP status code received from server: 404',
       ]),
-      blames: 'nobody',
+      blames: 'unknown',
     },
   ],
   checks: [
@@ -269,7 +269,7 @@ export const listensElsewhere: Cause = {
     detectListenerElsewhere,
     detectOtherListenAddress,
   ],
-  ruledOutBy: [portIsOpen, clusterIsHealthy],
+  ruledOutByLaterOutput: [portIsOpen, clusterIsHealthy],
   blocksRequests: true,
   instructions: t`Connect to a URL in --listen-client-urls (for HTTP requests, --listen-client-http-urls if set), or add the host’s address to --listen-client-urls and --listen-peer-urls.`,
   commands: ['sudo ss -ltnp | grep etcd'],

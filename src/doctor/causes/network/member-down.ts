@@ -293,7 +293,7 @@ export const memberDown: Cause = {
   patterns: [
     {
       match: /EtcdMembersDegraded: .{0,80}are available, (?<host>[\w.-]{1,253}) is unhealthy/,
-      blames: 'nobody',
+      blames: 'unknown',
       instructions: t`Check the end of the pod’s log to find out why etcd on {host} is not responding. The cluster keeps working as long as more than half of the members are up.`,
       commands: [
         'oc -n openshift-etcd get pods -l k8s-app=etcd -o wide',
@@ -305,7 +305,7 @@ export const memberDown: Cause = {
     {
       match: /(?<!\); )malformed header: missing HTTP content-type|server closed the stream without sending trailers/,
       certainty: 'possible',
-      blames: 'nobody',
+      blames: 'unknown',
       title: t`A member stopped or restarted during the request`,
       instructions: t`If the error coincides with a restart or an upgrade, retry the request. Otherwise, check etcd’s log to find out why it stopped.`,
     },
@@ -320,8 +320,8 @@ export const memberDown: Cause = {
     detectRefusingPeer,
     detectListedHost,
   ],
-  ruledOutBy: [portIsOpen, etcdIsRunning, clusterIsHealthy],
-  suggestedBy: { 'member-removed': 2, 'member-stopped': 1, rebooted: 1, 'power-cut': 4 },
+  ruledOutByLaterOutput: [portIsOpen, etcdIsRunning, clusterIsHealthy],
+  rankAfterEvent: { 'member-removed': 2, 'member-stopped': 1, rebooted: 1, 'power-cut': 4 },
   leadsTo: ['no-existing-cluster'],
   instructions: t`On that host, check the end of etcd’s log to find out why it is not running. Then start it.`,
   commands: [({ status }) => status, ({ log }) => log(), 'sudo ss -ltnp | grep -E ":(2379|2380)"'],

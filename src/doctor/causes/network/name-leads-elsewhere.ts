@@ -120,7 +120,7 @@ export const nameLeadsElsewhere: Cause = {
   title: t`A name resolves to the wrong host`,
   explanation: t`A stale /etc/hosts entry or DNS record resolves the name to another member or to an unused address. As a result, the presented certificate is for a different name, or no host responds. The certificates and settings are correct.`,
   checks: [detectMisdirectedName, detectNamesOfOneMember],
-  suggestedBy: { 'address-changed': 6 },
+  rankAfterEvent: { 'address-changed': 6 },
   leadsTo: [
     'server-san-missing',
     'peer-san-missing',

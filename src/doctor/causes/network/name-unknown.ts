@@ -40,7 +40,7 @@ const isInPod = (lines: readonly LogLine[]): boolean =>
 /** Errors of BusyBox tools, which init containers use to wait for etcd. */
 const UNKNOWN_SERVICE: Pattern = {
   match: /\b(?:nc|wget|ping|telnet|nslookup): (?:bad address|can't resolve) '(?<name>[\w.-]{1,253})(?::\d+)?'/,
-  blames: 'nobody',
+  blames: 'unknown',
   when: (_line, { groups }, lines) => /\.svc\b/.test(groups?.name ?? '') || isInPod(lines),
   title: t`The pod is waiting for {name}, which the cluster DNS cannot resolve`,
   instructions: [
@@ -133,7 +133,7 @@ export const nameUnknown: Cause = {
   patterns: [
     {
       match: SERVICE_LOOKUP_FAILED,
-      on: 'text',
+      searchIn: 'message-and-error',
       certainty: 'proved',
       when: (line) => !isCertificateCheck(line),
       instructions: [
@@ -175,7 +175,7 @@ export const nameUnknown: Cause = {
     { match: /server can't find (?<name>[\w.-]{1,253}): NXDOMAIN|\bHost (?<name2>[\w.-]{1,253}) not found: 3/ },
     {
       match: FAILED_LOOKUP,
-      on: 'text',
+      searchIn: 'message-and-error',
       certainty: 'proved',
       // In a summary, HOST becomes the host that logged the line, and $1 the first group of the match.
       summary: t`HOST cannot resolve $1.`,
@@ -222,13 +222,13 @@ export const nameUnknown: Cause = {
         /failed resolving host (?<host>[\w.:-]{1,253})/,
         /could not resolve host (?<name>[\w.:-]{1,253})/,
       ]),
-      on: 'text',
+      searchIn: 'message-and-error',
       // Those errors mean a failing DNS server, which an earlier pattern reports.
       when: ({ raw }) => !/i\/o timeout|server misbehaving/.test(raw),
     },
   ],
   checks: [detectFailedNames, detectDefaultBridge],
-  ruledOutBy: [nameResolves],
+  ruledOutByLaterOutput: [nameResolves],
   leadsTo: ['server-san-missing', 'initial-cluster-mismatch', 'service-restarts'],
   instructions: [
     t`Make the name resolvable on that host, or use IP addresses.`,

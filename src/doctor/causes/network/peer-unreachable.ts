@@ -18,7 +18,7 @@ import type { Cause, Check, Pattern } from '../types.ts';
 /** The proxy of etcd 2 asks the peer URLs that it was given for the client URLs. */
 const PROXY_WITHOUT_MEMBERS: Pattern = {
   match: /proxy: (?:zero endpoints currently available|could not get cluster response from)/,
-  blames: 'nobody',
+  blames: 'unknown',
   title: t`The etcd proxy cannot forward requests because no member is responding`,
   instructions: [
     t`From the proxy’s host, test each peer URL that it gets from --initial-cluster or its discovery URL: it should return a member list.`,
@@ -37,7 +37,7 @@ const isReportedGone = ({ remote }: LogLine, lines: readonly LogLine[]): boolean
 
 const GONE_ENDPOINT: Pattern = {
   match: /no route to host|i\/o timeout|connection refused|EHOSTUNREACH|ETIMEDOUT/,
-  blames: 'nobody',
+  blames: 'unknown',
   when: (line, _match, lines) => line.program !== 'etcd' && line.port !== 'peer' && isReportedGone(line, lines),
   title: t`A client still lists {remote} as an endpoint, but that host is gone`,
   instructions: [
@@ -133,7 +133,7 @@ export const peerUnreachable: Cause = {
   patterns: [
     {
       match: /\b(?<remote>172\.(?:1[7-9]|2\d|3[01])\.0\.\d{1,3}):(?:2379|4001)\b.{0,60}(?:timeout|timed out|no route)/,
-      blames: 'other',
+      blames: 'other-end',
       when: (line, _match, lines) => line.port !== 'peer' && !isEndedWatch(line, lines),
       instructions: [
         t`Connect to the Docker host’s own address and a published port (-p 2379:2379).`,
@@ -146,8 +146,8 @@ export const peerUnreachable: Cause = {
     GONE_ENDPOINT,
     {
       match: /dial tcp(?: (?<target>\S{1,120}?))?: (?:connect: )?(?:i\/o timeout|connection timed out)/,
-      on: 'text',
-      blames: 'other',
+      searchIn: 'message-and-error',
+      blames: 'other-end',
       // DNS servers (port 53), image registries and discovery services are not members.
       when: ({ raw, program, remote }, _match, lines) =>
         !/:53: |\bpull\b|discovery[:.]/.test(raw) && (program === 'etcd' || !listAnsweringHosts(lines).has(remote)),
@@ -156,7 +156,7 @@ export const peerUnreachable: Cause = {
       match:
         /(?:no route to host|network is unreachable|host is (?:down|unreachable)|No route to host|EHOSTUNREACH|ENETUNREACH)/,
       certainty: 'proved',
-      blames: 'other',
+      blames: 'other-end',
       // Port 53: the unreachable host is a DNS server.
       when: ({ raw }) => !/:53\b/.test(raw),
     },
@@ -168,13 +168,13 @@ export const peerUnreachable: Cause = {
         'ETIMEDOUT',
         'connectex: A connection attempt failed',
       ]),
-      blames: 'other',
+      blames: 'other-end',
       // Excludes a server's lines about clients: a client that disappears is not a fault of the cluster.
       when: ({ side, port }) => side !== 'acceptor' || port === 'peer',
     },
   ],
   checks: [detectOffHosts, detectHostsWithoutSsh, checkDials, checkOtherMembers('unreachable'), detectContainerAddress],
-  ruledOutBy: [clusterIsHealthy],
+  ruledOutByLaterOutput: [clusterIsHealthy],
   leadsTo: ['no-existing-cluster', 'service-restarts'],
   instructions: [t`Check that the host is up and has that address.`, OPEN_PORTS],
   commands: [

@@ -13,7 +13,7 @@ import type { Cause, Pattern } from '../types.ts';
  */
 const LOST_PACKETS: Pattern = {
   match: /^curl: \(28\)/,
-  blames: 'nobody',
+  blames: 'unknown',
   when: (_line, _match, lines) =>
     lines.some(({ raw }) => /Client hello/i.test(raw)) && !lines.some(({ raw }) => /Server hello/i.test(raw)),
   title: t`The connection opens, but the TLS handshake gets no response`,
@@ -33,13 +33,13 @@ export const silentPort: Cause = {
     LOST_PACKETS,
     {
       match: /(?:127\.0\.0\.1|localhost):2379 exceeded header timeout|TLS handshake timeout|SSL connection timeout/i,
-      blames: 'other',
+      blames: 'other-end',
       when: (line, _match, lines) => !isEndedWatch(line, lines),
     },
   ],
   checks: [checkDials],
   covers: ['proxy-backend-dead'],
-  ruledOutBy: [clusterIsHealthy],
+  ruledOutByLaterOutput: [clusterIsHealthy],
   instructions: [
     t`Check the members’ logs to see whether there is a quorum. If a process is hung or paused (SIGSTOP), restart it on its host.`,
     t`If you use a load balancer, check its backends and connect to the members directly.`,

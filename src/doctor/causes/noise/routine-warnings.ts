@@ -28,7 +28,7 @@ const CLOSED_AT_ONCE =
  * error.
  */
 const asRoutine = (patterns: readonly Pattern[]): Pattern[] =>
-  withDefaults({ on: 'text', blames: 'nobody' }, patterns).map((pattern) => ({
+  withDefaults({ searchIn: 'message-and-error', blames: 'unknown' }, patterns).map((pattern) => ({
     ...pattern,
     when: (line, match, lines) => !isFailedCall(line) && pattern.when?.(line, match, lines) !== false,
   }));
@@ -89,13 +89,13 @@ export const routineWarnings: Cause = {
     // Connections that are closed at once. 3.5.20 and later no longer log most of them.
     {
       match: CLOSED_AT_ONCE,
-      on: 'error',
+      searchIn: 'error',
       when: ({ side, isFromWizard }) => side === 'acceptor' && isFromWizard === true,
       summary: t`REMOTE opens the port and closes it again: these are etcd-wizard’s own connection checks.`,
     },
     {
       match: CLOSED_AT_ONCE,
-      on: 'error',
+      searchIn: 'error',
       when: ({ side, isFromWizard }) => side === 'acceptor' && !isFromWizard,
       summary: t`REMOTE opens the port and closes it again: a load balancer, the kubelet or a port scan is probing it. If the noise bothers you, point the probe at the metrics port (/health).`,
     },
@@ -106,7 +106,7 @@ export const routineWarnings: Cause = {
     // gRPC's keepalive: at most one ping in five seconds (--grpc-keepalive-min-time), and none without a request.
     {
       match: /too_many_pings|ENHANCE_YOUR_CALM|too many pings from/,
-      on: 'line',
+      searchIn: 'line',
       summary: t`A client sends keepalive pings too often. It reconnects automatically; a keepalive time of 30 seconds avoids this.`,
     },
     // Deprecations and other notices. `when` excludes the lines in which the same words are part of a refusal.
@@ -174,7 +174,7 @@ export const routineWarnings: Cause = {
       ]),
     },
     // etcd-wizard's own login attempt, which tests whether authentication is enabled.
-    { match: OWN_LOGIN, on: 'line' },
+    { match: OWN_LOGIN, searchIn: 'line' },
     {
       match: ARCH_IS_SET,
       // etcd 3.5 logs these words as an error if it refuses to start. A line without a level is harmless only in the
@@ -215,7 +215,7 @@ export const routineWarnings: Cause = {
       ]),
       when: ({ level, raw }) => level !== 'fatal' && !/CipherSuites|certificate|x509/.test(raw),
     },
-    { match: /^context canceled$/, on: 'error' },
+    { match: /^context canceled$/, searchIn: 'error' },
     // etcd 3.0 to 3.2 log this about their own gateway at each start. `program` alone would also match lines of an
     // unknown program, which `when` excludes.
     { match: /client transport was broken/, program: ['etcd'], when: ({ program }) => program === 'etcd' },
@@ -229,7 +229,7 @@ export const routineWarnings: Cause = {
     },
     {
       match: /^x509: certificate is valid for /,
-      on: 'error',
+      searchIn: 'error',
       when: (line) => isOfOtherEndpoint(line),
       summary: t`The certificate of REMOTE is correct: the client expects its first endpoint’s name on every endpoint. etcd clients before 3.3.14 do this, including kube-apiserver 1.13 to 1.16.2; upgrade them, because they fail if the first endpoint goes down.`,
     },

@@ -45,12 +45,12 @@ export const clientDialsPeerPort: Cause = {
         /(?:endpoint(?:s)?[= /:"]|^|[`'" ])(?:https?:\/\/)?[\w.[\]:-]{1,80}:2380 is unhealthy/,
         /Failed to get the status of endpoint \S{1,120}:2380\b/,
       ]),
-      blames: 'nobody',
+      blames: 'unknown',
     },
     // Since 3.2 the client port serves locks and elections, so this error means that the client reached another port.
     {
       match: /unknown service (?:v3lockpb|v3electionpb)\b/,
-      blames: 'nobody',
+      blames: 'unknown',
       when: ifText((lines) => !hasReleaseBefore(lines, '3.2.0')),
       instructions: [
         DIAL_CLIENT_PORT,
@@ -60,19 +60,19 @@ export const clientDialsPeerPort: Cause = {
     // The peer port answers requests for client paths with 404.
     {
       match: /\bcurl\b.{0,400}:2380\/(?:health|metrics|v[23]\w*\/)/,
-      blames: 'nobody',
+      blames: 'unknown',
       when: ifText((lines) => lines.some(({ raw }) => /\b404\b|not found/i.test(raw))),
     },
     {
       match: /"target":"[^"]{1,120}:2380"|--?endpoints?[= ]\S{0,200}:2380\b/,
-      blames: 'nobody',
+      blames: 'unknown',
       when: ({ program, raw }) => program !== 'etcd' && !/grpc-proxy/.test(raw),
     },
     {
       match:
         /grpc: Server\.Serve failed to complete security handshake|transport: received the unexpected content-type "text\/plain/,
       certainty: 'possible',
-      blames: 'nobody',
+      blames: 'unknown',
     },
   ],
   checks: [checkDials, detectAdvertisedPeerPort],

@@ -37,25 +37,25 @@ export const httpToTlsPort: Cause = {
   patterns: [
     {
       match: NOT_TLS,
-      on: 'text',
+      searchIn: 'message-and-error',
       certainty: 'proved',
-      blames: 'other',
+      blames: 'other-end',
       when: (line) => line.side === 'acceptor' && line.port === 'client',
     },
     // Up to 3.4, the server's line does not say which port it is about. It counts unless the log points to peers.
     {
       match: NOT_TLS,
-      on: 'text',
-      blames: 'other',
+      searchIn: 'message-and-error',
+      blames: 'other-end',
       when: (line, _match, lines) =>
         line.side === 'acceptor' && line.port === undefined && !isPeerLine(line) && !isCutOffByPeer(lines),
     },
     // Servers and clients both log this error, and this line does not show which of them did.
     {
       match: NOT_TLS,
-      on: 'text',
+      searchIn: 'message-and-error',
       certainty: 'possible',
-      blames: 'other',
+      blames: 'other-end',
       when: (line) => line.side === undefined && !isPeerLine(line),
     },
     {
@@ -66,14 +66,14 @@ export const httpToTlsPort: Cause = {
     {
       match:
         /Get "?http:\/\/\S{1,200}:(?:2379|4001)\/\S{0,80}: (?:read tcp \S{1,120}: )?.{0,40}(?:connection reset|EOF)/,
-      blames: 'nobody',
+      blames: 'unknown',
     },
     // These errors are vague, so they count only if the pasted etcdctl command used plain HTTP.
     {
       match: /(?:^|[:=] )(?:connection closed|transport is closing|EOF)$/,
-      on: 'text',
+      searchIn: 'message-and-error',
       program: ['etcdctl'],
-      blames: 'other',
+      blames: 'other-end',
       when: ifText((lines) => readTypedCommands(lines).isPlain),
     },
   ],

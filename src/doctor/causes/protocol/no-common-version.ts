@@ -67,7 +67,7 @@ export const noCommonVersion: Cause = {
         'NO_PROTOCOLS_AVAILABLE',
       ]),
       certainty: 'proved',
-      blames: 'nobody',
+      blames: 'unknown',
       when: ({ raw }) => !/unsupported protocol scheme/.test(raw),
     },
     {
@@ -88,7 +88,7 @@ export const noCommonVersion: Cause = {
         'no ciphers available',
       ]),
       certainty: 'proved',
-      blames: 'nobody',
+      blames: 'unknown',
     },
     {
       match: anyCaseOf([
@@ -104,11 +104,11 @@ export const noCommonVersion: Cause = {
       ]),
       certainty: 'proved',
     },
-    { match: /(?<!SSL )handshake.failure/i, certainty: 'possible', blames: 'nobody' },
+    { match: /(?<!SSL )handshake.failure/i, certainty: 'possible', blames: 'unknown' },
   ],
   checks: [detectMembersWithoutCommonTls, detectRefusedTlsVersion, detectNoCommonCipher],
   blocksRequests: true,
-  suggestedBy: { upgraded: 6 },
+  rankAfterEvent: { upgraded: 6 },
   instructions: [
     t`Upgrade the older side to TLS 1.2 or later, or lower --tls-min-version to TLS1.2. Remove --cipher-suites, or add suites that match the key type.`,
     t`In FIPS mode, use ECDSA P-256 or P-384 and AES-GCM suites, or run with fips140=on, which allows the rest.`,

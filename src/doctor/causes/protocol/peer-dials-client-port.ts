@@ -32,12 +32,12 @@ export const peerDialsClientPort: Cause = {
       match:
         /unexpected http status (?:Not Found|"?404)|(?:PeerURLs|peer-urls?|remote-peer-url|peer url)\W{0,3}[^,\s]{0,60}:2379\b/i,
       program: ['etcd'],
-      blames: 'other',
+      blames: 'other-end',
       when: ({ error }) => !LISTED_WITH_CLIENT_PORT.test(error),
     },
     {
       match: LISTED_WITH_CLIENT_PORT,
-      on: 'text',
+      searchIn: 'message-and-error',
       certainty: 'proved',
       summary: t`The member list has $2 for HOST, but the member was started with $1.`,
       // The error lists all members. Cut off just after the "[" before the wrong URL, it ends with that member's ID.

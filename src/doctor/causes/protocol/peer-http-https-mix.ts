@@ -27,11 +27,16 @@ export const peerHttpHttpsMix: Cause = {
   patterns: [
     {
       match: NOT_TLS,
-      on: 'text',
-      blames: 'other',
+      searchIn: 'message-and-error',
+      blames: 'other-end',
       when: (line, _match, lines) => isPeerLine(line) || (line.port === undefined && isCutOffByPeer(lines)),
     },
-    { match: /http: server gave HTTP response to HTTPS client/, on: 'text', blames: 'other', when: isPeerLine },
+    {
+      match: /http: server gave HTTP response to HTTPS client/,
+      searchIn: 'message-and-error',
+      blames: 'other-end',
+      when: isPeerLine,
+    },
     { match: /malformed HTTP response "?\\*x15\\*x03/, when: isPeerLine },
   ],
   checks: [detectMixedPeerSchemes],

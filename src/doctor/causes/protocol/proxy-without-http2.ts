@@ -16,7 +16,7 @@ import type { Cause, Check, Observation, Pattern } from '../types.ts';
 /** The message of Envoy, the sidecar proxy of a service mesh. */
 const SERVICE_MESH: Pattern = {
   match: /upstream connect error or disconnect\/reset before headers/,
-  blames: 'nobody',
+  blames: 'unknown',
   when: (_line, _match, lines) =>
     lines.some(({ raw }) => /\b(?:istio|linkerd|service mesh|sidecar|envoy)\b/i.test(raw)),
   title: t`A service mesh proxy between etcd and its clients is breaking their connections`,
@@ -177,7 +177,7 @@ export const proxyWithoutHttp2: Cause = {
         'ALERT_NO_APPLICATION_PROTOCOL',
         /(?:400 No required SSL certificate|The plain HTTP request was sent to HTTPS port)/,
       ]),
-      blames: 'nobody',
+      blames: 'unknown',
       // Excludes the statuses 502 to 504, which mean that the proxy itself cannot reach etcd.
       when: ({ raw }) => !/\b50[234] \(/.test(raw),
     },
@@ -189,14 +189,14 @@ export const proxyWithoutHttp2: Cause = {
         'TRAEFIK DEFAULT CERT',
         'tls: downgrade attempt detected',
       ]),
-      blames: 'nobody',
+      blames: 'unknown',
       // A refusal by the proxy belongs to the cause `proxy-in-environment`.
       when: ({ raw }) => !PROXY_ERROR.test(raw),
     },
     {
       match: /client connection is closing|client transport was broken|transport is closing/,
       certainty: 'possible',
-      blames: 'nobody',
+      blames: 'unknown',
       when: ifText((lines) => lines.some(({ raw }) => /\b(?:nginx|haproxy|traefik|envoy|load ?balancer)\b/i.test(raw))),
     },
   ],

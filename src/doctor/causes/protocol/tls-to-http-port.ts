@@ -16,16 +16,16 @@ export const tlsToHttpPort: Cause = {
   patterns: [
     {
       match: /http: server gave HTTP response to HTTPS client/,
-      on: 'text',
+      searchIn: 'message-and-error',
       certainty: 'proved',
-      blames: 'other',
+      blames: 'other-end',
       when: (line) => !isPeerLine(line),
     },
     // These errors are vague, so they count only if the text also shows etcd serving plain HTTP.
     {
       match:
         /authentication handshake failed: (?:EOF|read tcp|[^"]{0,120}connection reset)|https:.{0,200} is unhealthy: .{0,40}timed out/,
-      blames: 'other',
+      blames: 'other-end',
       when: ifText((lines) =>
         lines.some(({ raw }) =>
           /serving (?:insecure client requests|client traffic insecurely)|healthy result from http:/.test(raw),
@@ -34,17 +34,17 @@ export const tlsToHttpPort: Cause = {
     },
     {
       match: NOT_TLS,
-      on: 'text',
+      searchIn: 'message-and-error',
       certainty: 'proved',
-      blames: 'other',
+      blames: 'other-end',
       when: (line) => line.side === 'dialler' && !isPeerLine(line),
     },
     // The line does not show who logged it. From a server, the same error means the opposite fault.
     {
       match: NOT_TLS,
-      on: 'text',
+      searchIn: 'message-and-error',
       certainty: 'possible',
-      blames: 'other',
+      blames: 'other-end',
       when: (line) => line.side === undefined && !isPeerLine(line),
     },
     {
@@ -62,7 +62,7 @@ export const tlsToHttpPort: Cause = {
         'Unsupported or unrecognized SSL message',
       ]),
       program: ['curl', 'openssl', 'go', 'etcdctl', 'etcd'],
-      blames: 'other',
+      blames: 'other-end',
       when: ({ raw }) => /SSL|TLS|curl|greeting/i.test(raw) && !/unsupported protocol/.test(raw),
     },
   ],

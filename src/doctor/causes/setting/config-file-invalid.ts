@@ -8,7 +8,7 @@ import { etcdIsRunning } from '../../checks/contradictions.ts';
 import { forEachMember } from '../../checks/helpers.ts';
 import { checkUnknownSettings, isYaml } from '../../checks/settings.ts';
 import { quoteLine } from '../../engine/patterns.ts';
-import { type Cause, type Check, DOWN, type Observation } from '../types.ts';
+import { type Cause, type Check, DOWNTIME_EFFECTS, type Observation } from '../types.ts';
 
 /** Kubernetes and OpenShift report errors in their own files with the same wording. */
 const KUBERNETES_ERROR = /in object \*?\w+\./;
@@ -61,7 +61,7 @@ const detectMisplacedKey: Check = ({ members, lines }) =>
       title: t`etcd ignores keys in its configuration file because they use flag names`,
       // detectUnknownKey already quotes the keys.
       text: errorLines.map(quoteLine),
-      certainty: errorLines.some(({ isOwn }) => isOwn) ? 'proved' : 'likely',
+      certainty: errorLines.some(({ isLoggedByEtcd }) => isLoggedByEtcd) ? 'proved' : 'likely',
       hosts: [name],
       ...(errorLines.length > 0 && { lines: errorLines }),
       instructions,
@@ -114,9 +114,9 @@ export const configFileInvalid: Cause = {
     },
   ],
   checks: [detectMisplacedKey, detectUnknownKey, detectUnreadableConfigFile],
-  ruledOutBy: [etcdIsRunning],
+  ruledOutByLaterOutput: [etcdIsRunning],
   // etcd ignores an unknown key, so the intended setting is missing.
-  leadsTo: [...DOWN, 'key-pair-incomplete', 'wrong-ca'],
+  leadsTo: [...DOWNTIME_EFFECTS, 'key-pair-incomplete', 'wrong-ca'],
   instructions: t`Compare the file with etcd.conf.yml.sample for this version: check names, hyphens and indentation (spaces only).`,
   commands: ['etcd --config-file FILE'],
   fixedBy: 'replay',

@@ -19,7 +19,7 @@ import { findSetting, formatSetting, isSettingGiven, splitList } from '../../que
 import { getTlsRange, TLS_VERSIONS } from '../protocol/shared.ts';
 import { SETTING_REMEDIES } from '../remedies.ts';
 import { isCipherCrash } from '../start/shared.ts';
-import { type Cause, type Check, DOWN, type Observation } from '../types.ts';
+import { type Cause, type Check, DOWNTIME_EFFECTS, type Observation } from '../types.ts';
 
 const CIPHER_SUITES = t`etcd on HOST rejects --cipher-suites or the TLS versions: use Go’s TLS 1.2 suite names, including one with AES_128_GCM_SHA256, and no suites if only TLS 1.3 is enabled.`;
 
@@ -81,8 +81,7 @@ const detectRefusedValue: Check = ({ lines }) =>
       ...citeLine(line),
       ...refusal,
       text: [...(sentence === undefined ? [] : [sentence]), quoteLine(line)],
-      // `isOwn`: the line is in etcd's own log format, and not a report by another program.
-      certainty: line.isOwn ? 'proved' : 'likely',
+      certainty: line.isLoggedByEtcd ? 'proved' : 'likely',
       instructions: step,
       commands: [({ settings }) => settings],
     };
@@ -169,13 +168,13 @@ export const flagValue: Cause = {
   patterns: [
     {
       match: /invalid (?:boolean )?value (?<value>"[^"]{0,400}") for (?:flag )?(?:ETCD_|-{1,2})(?<flag>[\w-]{1,80})/,
-      on: 'text',
+      searchIn: 'message-and-error',
       certainty: 'proved',
       summary: t`etcd on HOST does not accept the value $1 for $2.`,
     },
     {
       match: /this etcd process must advertise accessible url/,
-      on: 'text',
+      searchIn: 'message-and-error',
       certainty: 'proved',
       summary: t`--advertise-client-urls, the URL where clients reach etcd, is missing on HOST.`,
     },
@@ -188,7 +187,7 @@ export const flagValue: Cause = {
         /min version \(\S{1,20}\) is greater than max version/,
         /TLSInfo\.CipherSuites is already specified/,
       ]),
-      on: 'text',
+      searchIn: 'message-and-error',
       certainty: 'proved',
       summary: CIPHER_SUITES,
     },
@@ -202,7 +201,7 @@ export const flagValue: Cause = {
     {
       // etcd up to 3.3 does not log the reason: its server refuses the suites and closes the listener, which stops etcd.
       match: /^accept tcp \S{1,120}: use of closed network connection$/,
-      on: 'message',
+      searchIn: 'message',
       program: ['etcd'],
       when: ({ level }) => level === 'fatal',
       summary: CIPHER_SUITES,
@@ -215,32 +214,32 @@ export const flagValue: Cause = {
         /failed to (?:read|parse) (?:public|private) key .{0,200}jwt/,
         'failed to create token provider',
       ]),
-      on: 'text',
+      searchIn: 'message-and-error',
       summary: t`etcd on HOST cannot use --auth-token: expected "simple", or jwt,pub-key=…,priv-key=…,sign-method=RS256 with readable keys.`,
       when: hasNoFileError,
     },
     {
       match: /failed to get (?:peer|client) self-signed certs|could not get certs/,
-      on: 'text',
+      searchIn: 'message-and-error',
       summary: t`etcd on HOST cannot create the certificates for --auto-tls in its data directory. Use certificates from a CA instead.`,
       when: hasNoFileError,
     },
     {
       match:
         /(?:error verifying|failed to verify) flags(?:,|:| \S{1,20}:) (?!invalid value|error unmarshal|'[^']{1,200}' is not a valid flag)(?<why>.{1,400}?)\.?(?: See |$)/,
-      on: 'text',
+      searchIn: 'message-and-error',
       summary: t`etcd on HOST does not accept its settings: $1.`,
     },
     {
       match:
         /(-{0,2}election-timeout\[\S{1,20}\] (?:should be at least|is too long)[^.]{0,80}|--?(?:election-timeout|heartbeat-interval) must be[^.]{0,80}|Allowed(?:CN|Hostname)s? and Allowed(?:CN|Hostname)s? are mutually exclusive)/,
-      on: 'text',
+      searchIn: 'message-and-error',
       certainty: 'proved',
       summary: t`etcd on HOST does not accept its settings: $1.`,
     },
     {
       match: /cannot set --(?<old>[\w-]+) and --[\w-]+ at the same time, please use --(?<kept>[\w-]+) only/,
-      on: 'text',
+      searchIn: 'message-and-error',
       certainty: 'proved',
       title: t`A setting is specified under both its old and new names`,
       instructions: t`Remove --{old} and keep --{kept}: they are the same setting.`,
@@ -248,7 +247,7 @@ export const flagValue: Cause = {
     },
     {
       match: /cannot specify both flags: --(?<old>[\w-]+)=\S+ and --(?<kept>\S+) at the same time/,
-      on: 'text',
+      searchIn: 'message-and-error',
       certainty: 'proved',
       title: t`A setting is specified under both its old and new names`,
       instructions: t`Remove --{old} and keep --{kept}: they are the same setting.`,
@@ -293,7 +292,7 @@ export const flagValue: Cause = {
         /tls-(?:min|max)-version is invalid/,
         /(?:address|port) reuse is not supported/,
       ]),
-      on: 'text',
+      searchIn: 'message-and-error',
     },
   ],
   checks: [
@@ -304,8 +303,8 @@ export const flagValue: Cause = {
     detectConflictingAllowedNames,
     detectInvalidCipherSuites,
   ],
-  ruledOutBy: [etcdIsRunning],
-  leadsTo: DOWN,
+  ruledOutByLaterOutput: [etcdIsRunning],
+  leadsTo: DOWNTIME_EFFECTS,
   instructions: t`Correct that setting, then start etcd.`,
   commands: [({ settings }) => settings, 'etcd --help'],
   fixedBy: 'replay',

@@ -7,7 +7,7 @@ import { etcdIsRunning } from '../../checks/contradictions.ts';
 import { checkSettings, getEtcdVersion } from '../../checks/settings.ts';
 import { formatSetting } from '../../queries.ts';
 import { SETTING_REMEDIES } from '../remedies.ts';
-import { type Cause, DOWN } from '../types.ts';
+import { type Cause, DOWNTIME_EFFECTS } from '../types.ts';
 
 /** etcd stops since 3.4 (pkg/flags, verifyEnv). The same flag twice on the command line is allowed. */
 const detectSettingGivenTwice = checkSettings((member) => {
@@ -33,14 +33,14 @@ export const settingGivenTwice: Cause = {
   patterns: [
     {
       match: /conflicting environment variable(?: "(?<name>\w{1,80})")? is shadowed by corresponding command-line flag/,
-      on: 'text',
+      searchIn: 'message-and-error',
       certainty: 'proved',
       values: ({ groups }, line) => ({ name: groups?.name ?? line.fields['environment-variable'] ?? '' }),
     },
   ],
   checks: [detectSettingGivenTwice],
-  ruledOutBy: [etcdIsRunning],
-  leadsTo: DOWN,
+  ruledOutByLaterOutput: [etcdIsRunning],
+  leadsTo: DOWNTIME_EFFECTS,
   instructions: [
     t`Unset the variable {name}, or remove the flag.`,
     t`etcdctl 3.6.0 reports this for "endpoint health" even without flags: this bug is fixed in 3.6.1.`,

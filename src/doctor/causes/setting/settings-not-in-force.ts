@@ -178,7 +178,7 @@ const detectOldAddress: Check = inPastedText(({ lines }) => {
   const commandLines = lines.filter(
     ({ raw }) => ADDR_FLAG.test(raw) && !LISTENS.test(raw) && !/\betcd:v?0\./.test(raw),
   );
-  const refused = lines.filter(({ raw, isOwn }) => isOwn !== true && REFUSED.test(raw));
+  const refused = lines.filter(({ raw, isLoggedByEtcd }) => isLoggedByEtcd !== true && REFUSED.test(raw));
   const [command] = commandLines;
   if (command === undefined || refused.length === 0) return [];
   if (!lines.some(({ raw }) => SIGN_OF_ETCD_2.test(raw))) return [];

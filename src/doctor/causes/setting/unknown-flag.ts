@@ -19,7 +19,7 @@ import { COMMAND_STEPS } from '../../checks/units.ts';
 import { quoteLine } from '../../engine/patterns.ts';
 import type { LogLine } from '../../evidence.ts';
 import { SETTING_REMEDIES } from '../remedies.ts';
-import { type Cause, type Check, DOWN, type Observation } from '../types.ts';
+import { type Cause, type Check, DOWNTIME_EFFECTS, type Observation } from '../types.ts';
 
 const EXITED_WITH_ERROR = anyOf([
   /exited with code [1-9]/,
@@ -127,8 +127,7 @@ const detectRefusedFlag: Check = ({ lines }) =>
         t`etcd on ${line.host ?? t`the member that logged this`} does not support the flag ${name}.`,
         quoteLine(line),
       ],
-      // `isOwn`: the line has etcd's log format, so it is not another program's report.
-      certainty: line.isOwn ? 'proved' : 'likely',
+      certainty: line.isLoggedByEtcd ? 'proved' : 'likely',
       values: { flag: name },
       instructions: advice,
       commands: ['type -a etcd', 'etcd --version', ({ settings }) => settings],
@@ -194,15 +193,14 @@ export const unknownFlag: Cause = {
         'unknown feature gate',
         'flag is no longer supported',
       ]),
-      on: 'text',
+      searchIn: 'message-and-error',
       certainty: 'proved',
     },
   ],
   checks: [detectUnknownFlag, detectRefusedFlag, detectFlagOfOtherRelease],
-  ruledOutBy: [etcdIsRunning],
-  // If the user mentions an upgrade or downgrade, this cause gets this rank among its consequences (1 is the likeliest).
-  suggestedBy: { upgraded: 4, downgraded: 3 },
-  leadsTo: DOWN,
+  ruledOutByLaterOutput: [etcdIsRunning],
+  rankAfterEvent: { upgraded: 4, downgraded: 3 },
+  leadsTo: DOWNTIME_EFFECTS,
   instructions: t`Remove or correct {flag}; "etcd --help" lists this version’s flags. An unknown word is often the rest of a value that contains a space, or it starts with a long dash (–) that a web page or text editor substituted for two hyphens.`,
   commands: ['etcd --version', 'etcd --help 2>&1 | grep -- FLAG', ({ settings }) => settings],
   fixedBy: 'replay',

@@ -17,13 +17,13 @@ export const unknownVariable: Cause = {
   patterns: [
     {
       match: /unrecognized environment variable:? ?"?(?<name>ETCD_\w{1,80})?(?:=(?<value>\S{0,200}))?/,
-      on: 'text',
+      searchIn: 'message-and-error',
       certainty: 'possible',
       values: ({ groups }, line) => ({ name: groups?.name ?? line.fields['environment-variable'] ?? '' }),
       when: ({ raw }) => isMeantForEtcd(findVariable(raw)),
     },
     // An entry in a Compose file's list that is written "NAME: value" instead of "NAME=value".
-    { match: /^-\s+["']?(?<name>ETCD_\w{1,80}): /, blames: 'nobody' },
+    { match: /^-\s+["']?(?<name>ETCD_\w{1,80}): /, blames: 'unknown' },
   ],
   checks: [detectUnknownVariable],
   leadsTo: ['key-pair-incomplete', 'client-without-certificate'],

@@ -3,7 +3,7 @@
 import { t } from '../../../base/language.ts';
 import { anyOf } from '../../any-of.ts';
 import { citeLine } from '../../checks/helpers.ts';
-import { type Cause, type Check, DOWN, type Observation } from '../types.ts';
+import { type Cause, type Check, DOWNTIME_EFFECTS, type Observation } from '../types.ts';
 
 /** Lines in which etcd shows the settings that it received. */
 const RECEIVED_SETTINGS = anyOf([
@@ -42,6 +42,6 @@ export const variableNotFilled: Cause = {
   title: t`A variable in etcd’s settings was not expanded`,
   explanation: t`A shell expands variables such as $IP before it starts etcd. systemd expands them only in a unit’s commands, Docker Compose only in its own file, and etcd never does.`,
   checks: [detectUnfilledVariable],
-  leadsTo: [...DOWN, 'url-invalid', 'name-unknown', 'initial-cluster-mismatch'],
+  leadsTo: [...DOWNTIME_EFFECTS, 'url-invalid', 'name-unknown', 'initial-cluster-mismatch'],
   instructions: t`Replace the variable with its value.`,
 };

@@ -10,7 +10,7 @@ import { forEachUrl, LISTEN_FLAGS } from '../../checks/listeners.ts';
 import type { LogLine } from '../../evidence.ts';
 import { isIpAddress, isLoopback, isWildcardAddress } from '../../queries.ts';
 import { PORT_DENIED } from '../access/shared.ts';
-import { type Cause, type Check, DOWN } from '../types.ts';
+import { type Cause, type Check, DOWNTIME_EFFECTS } from '../types.ts';
 
 /**
  * Finds a stopped member that is set to listen on an IP address that its host lacks. The callback returns the end of a
@@ -99,9 +99,9 @@ export const addressNotLocal: Cause = {
     },
   ],
   checks: [detectForeignListenAddress, detectPrivilegedPort, detectLateAddress],
-  ruledOutBy: [hostHasAddress, etcdIsRunning],
-  suggestedBy: { 'address-changed': 5, rebooted: 2 },
-  leadsTo: DOWN,
+  ruledOutByLaterOutput: [hostHasAddress, etcdIsRunning],
+  rankAfterEvent: { 'address-changed': 5, rebooted: 2 },
+  leadsTo: DOWNTIME_EFFECTS,
   instructions: t`Compare {address} with the host’s addresses; listen on one of them (or on 0.0.0.0) with a port above 1023, and advertise the public address.`,
   commands: ['ip -brief address'],
   fixedBy: 'replay',

@@ -5,7 +5,7 @@ import { anyCaseOf } from '../../any-of.ts';
 import { etcdIsRunning } from '../../checks/contradictions.ts';
 import { matchFirst } from '../../checks/helpers.ts';
 import { ifText } from '../../log/whole-text.ts';
-import { type Cause, DOWN, type Pattern } from '../types.ts';
+import { type Cause, DOWNTIME_EFFECTS, type Pattern } from '../types.ts';
 
 /** Errors of Docker that have their own remedy. They run as a check, so that they take precedence over all patterns. */
 const DOCKER_PATTERNS: readonly Pattern[] = [
@@ -114,8 +114,8 @@ export const containerFailed: Cause = {
     },
   ],
   checks: [matchFirst(DOCKER_PATTERNS)],
-  ruledOutBy: [etcdIsRunning],
-  leadsTo: DOWN,
+  ruledOutByLaterOutput: [etcdIsRunning],
+  leadsTo: DOWNTIME_EFFECTS,
   isGeneric: true,
   instructions: t`Fix the error in that line, then check etcd’s own log again.`,
   commands: [

@@ -3,7 +3,7 @@
 import { formatList } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
 import { listFacts } from '../../printed/later.ts';
-import { type Cause, type Check, DOWN } from '../types.ts';
+import { type Cause, type Check, DOWNTIME_EFFECTS } from '../types.ts';
 
 /** A row of Ansible's PLAY RECAP for a host that failed or was unreachable. */
 const RECAP_OF_FAILED = /^(?<host>[\w.-]{1,253}) +: ok=\d+ .*\b(?:unreachable=[1-9]|failed=[1-9])/;
@@ -29,7 +29,7 @@ export const earlierStepFailed: Cause = {
   title: t`These errors result from an earlier playbook failure on another host`,
   explanation: t`Ansible continues with the remaining hosts. Anything the failed host should have created for them, such as the CA and certificates, is then missing.`,
   checks: [detectEarlierFailure],
-  leadsTo: DOWN,
+  leadsTo: DOWNTIME_EFFECTS,
   isLastResort: true,
   instructions: t`Find the first "fatal: [{host}]" earlier in the output, fix that error and rerun the whole playbook.`,
 };

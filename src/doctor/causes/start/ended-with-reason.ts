@@ -9,7 +9,7 @@ import { anyCaseOf, anyOf } from '../../any-of.ts';
 import { quoteLine } from '../../engine/patterns.ts';
 import type { Evidence, LogLine } from '../../evidence.ts';
 import { memoize } from '../../queries.ts';
-import { type Cause, type Check, DOWN, type Observation } from '../types.ts';
+import { type Cause, type Check, DOWNTIME_EFFECTS, type Observation } from '../types.ts';
 
 /** Signs that etcd has stopped: its service manager says so, or nothing listens on its port. */
 const STOPPED = anyCaseOf([
@@ -98,7 +98,7 @@ export const endedWithReason: Cause = {
   title: t`etcd is not running, and the last lines before it exited show why`,
   explanation: t`Whatever starts etcd (a unit, a container, a script in its image) exited with these lines. They may refer to that script rather than to etcd itself.`,
   checks: [detectLastLines],
-  leadsTo: DOWN,
+  leadsTo: DOWNTIME_EFFECTS,
   isLastResort: true,
   isGeneric: true,
   instructions: t`Fix this error, then start etcd again: "{reason}"`,

@@ -7,7 +7,7 @@ import { anyOf } from '../../any-of.ts';
 import { CRASH, detectFaultyRelease, detectMessageFault, listReleases } from '../../checks/known-faults.ts';
 import { listNamedReleases, WORKS } from '../../checks/releases.ts';
 import { quoteLine } from '../../engine/patterns.ts';
-import { type Cause, type Check, DOWN, type Remedy } from '../types.ts';
+import { type Cause, type Check, DOWNTIME_EFFECTS, type Remedy } from '../types.ts';
 import { isCipherCrash } from './shared.ts';
 
 /** Crashes that are bugs regardless of the input. An index error may come from damaged data. */
@@ -118,8 +118,7 @@ export const faultyRelease: Cause = {
   title: t`This etcd version has a known bug; your data and settings are not the cause`,
   explanation: t`A bug like this looks like corrupted data or a wrong setting, but it is in etcd itself. The steps list a fixed version, if there is one.`,
   checks: [detectFaultyRelease, detectMessageFault, detectOwnCrash, detectOtherRelease],
-  // If the user mentions an upgrade, this cause ranks first among the likely consequences.
-  suggestedBy: { upgraded: 1 },
-  leadsTo: DOWN,
+  rankAfterEvent: { upgraded: 1 },
+  leadsTo: DOWNTIME_EFFECTS,
   instructions: t`Replace etcd {release} with {better} on every member, and start it on the same data. Do not remove members, move data or restore a snapshot.`,
 };

@@ -61,7 +61,7 @@ export const formerAddress: Cause = {
   title: t`The members still try to reach each other at their old addresses`,
   explanation: t`etcd stores every member’s peer URLs in its data. Changing a host’s address or its settings does not update them.`,
   checks: [detectFormerAddress, detectMovedHosts],
-  suggestedBy: { 'address-changed': 1 },
+  rankAfterEvent: { 'address-changed': 1 },
   leadsTo: ['peer-unreachable', 'member-down'],
   instructions: [
     t`Add the old addresses ({former}) back to the hosts as secondary addresses: the members then reconnect, and no data is lost.`,

@@ -18,7 +18,7 @@ import {
   splitList,
   type UrlParts,
 } from '../../queries.ts';
-import { type Cause, type Check, DOWN } from '../types.ts';
+import { type Cause, type Check, DOWNTIME_EFFECTS } from '../types.ts';
 
 /** The state (`notRunning.said`) of a container whose engine may have failed to publish a port. */
 const NOT_PUBLISHED = /^created|already (?:allocated|in use)/;
@@ -156,10 +156,10 @@ export const portInUse: Cause = {
     },
   ],
   checks: [detectPortInUse, detectOtherEtcd, detectSecondEtcd],
-  ruledOutBy: [portIsFree, etcdIsRunning],
+  ruledOutByLaterOutput: [portIsFree, etcdIsRunning],
   // Clients reach the program that uses the port.
   leadsTo: [
-    ...DOWN,
+    ...DOWNTIME_EFFECTS,
     'tls-to-http-port',
     'peer-http-https-mix',
     'silent-port',

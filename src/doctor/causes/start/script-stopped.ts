@@ -8,7 +8,7 @@ import { anyCaseOf, anyOf } from '../../any-of.ts';
 import { inPastedText } from '../../checks/helpers.ts';
 import { getNamedGroups, quoteLine } from '../../engine/patterns.ts';
 import type { LogLine } from '../../evidence.ts';
-import { type Cause, type Check, DOWN, type Pattern } from '../types.ts';
+import { type Cause, type Check, DOWNTIME_EFFECTS, type Pattern } from '../types.ts';
 
 /** Prefixes that mark a line as a program's message, even if it reads like a sentence by the user. */
 const MESSAGE_PREFIX = /^\W*(?:error|fatal|failed|failure|warning|docker|make)\b/i;
@@ -17,11 +17,14 @@ const SHELL_PROMPT = /^(?:\S+@\S+[^$#]*[$#]|[$#%>]) /;
 const LOG_FILE = /(?<![\w.])(?<file>\/[\w./-]{1,200}\.(?:log|err|out))\b/;
 
 /**
- * Whether a line is the output of a program other than etcd. Lines in etcd's log format (`isOwn`) are left to specific
+ * Whether a line is the output of a program other than etcd. Lines in etcd's log format are left to specific
  * causes.
  */
-const isMessage = ({ raw, isProse, isSetting, isOwn }: LogLine): boolean =>
-  isOwn !== true && isSetting !== true && (isProse !== true || MESSAGE_PREFIX.test(raw)) && !SHELL_PROMPT.test(raw);
+const isMessage = ({ raw, isProse, isSetting, isLoggedByEtcd }: LogLine): boolean =>
+  isLoggedByEtcd !== true &&
+  isSetting !== true &&
+  (isProse !== true || MESSAGE_PREFIX.test(raw)) &&
+  !SHELL_PROMPT.test(raw);
 
 const LIST_PORTS = 'sudo ss -ltnp | grep -E ":(2379|2380)"';
 const MEMBER_WORDS = '(?:tasks?|peers?|nodes?|members?|seeds?|hosts?|replicas?|instances?|servers?)';
@@ -297,7 +300,7 @@ export const scriptStopped: Cause = {
   title: t`A wrapper script or service manager reports what is wrong`,
   explanation: t`The message is not from etcd itself: certificates and data may be fine. Do what it asks first; etcd’s own log shows what happens next.`,
   checks: [detectPlainReason],
-  leadsTo: [...DOWN, 'service-restarts'],
+  leadsTo: [...DOWNTIME_EFFECTS, 'service-restarts'],
   isLastResort: true,
   isGeneric: true,
   instructions: t`Do what the message asks, then rerun the same program.`,

@@ -14,7 +14,7 @@ import { quoteLine } from '../../engine/patterns.ts';
 import { ifText } from '../../log/whole-text.ts';
 import { citeEvent } from '../machine/shared.ts';
 import { listFailingPorts } from '../setting/shared.ts';
-import { type Cause, type Check, DOWN } from '../types.ts';
+import { type Cause, type Check, DOWNTIME_EFFECTS } from '../types.ts';
 import {
   detectBrokenCommand,
   detectFaultyUnitLine,
@@ -194,9 +194,9 @@ export const serviceEnvironment: Cause = {
     detectUnitMisfit,
     detectUnitWithoutSettings,
   ],
-  ruledOutBy: [etcdIsRunning],
+  ruledOutByLaterOutput: [etcdIsRunning],
   leadsTo: [
-    ...DOWN,
+    ...DOWNTIME_EFFECTS,
     'unknown-flag',
     'peer-http-https-mix',
     'peer-url-not-registered',

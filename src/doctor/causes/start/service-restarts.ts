@@ -6,7 +6,7 @@ import { etcdIsRunning } from '../../checks/contradictions.ts';
 import { forEachMember } from '../../checks/helpers.ts';
 import { isOfOtherService } from '../../log/manager.ts';
 import { INSPECT_POD, STOPPED_REMEDIES } from '../remedies.ts';
-import { type Cause, DOWN, type Pattern } from '../types.ts';
+import { type Cause, DOWNTIME_EFFECTS, type Pattern } from '../types.ts';
 
 const isAboutEtcdService: Pattern['when'] = (line, _match, lines) => !isOfOtherService(line, lines);
 
@@ -46,9 +46,9 @@ export const serviceRestarts: Cause = {
     { match: /Start request repeated too quickly|start-limit-hit|start limit hit/i, when: isAboutEtcdService },
   ],
   checks: [detectServiceRestarts],
-  ruledOutBy: [etcdIsRunning],
-  suggestedBy: { repeats: 1 },
-  leadsTo: DOWN,
+  ruledOutByLaterOutput: [etcdIsRunning],
+  rankAfterEvent: { repeats: 1 },
+  leadsTo: DOWNTIME_EFFECTS,
   instructions: t`Read the last lines that etcd itself logged before it stopped. If systemd has given up, reset the unit before you start it again.`,
   commands: [({ log }) => log(), ({ unit }) => unit && `sudo systemctl reset-failed ${unit}`],
   fixedBy: 'replay',

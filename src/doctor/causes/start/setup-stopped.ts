@@ -11,7 +11,7 @@ import { getNamedGroups, quoteLine } from '../../engine/patterns.ts';
 import type { LogLine } from '../../evidence.ts';
 import { listFacts } from '../../printed/later.ts';
 import { FORMER_RANCHER } from '../remedies.ts';
-import { type Cause, type Check, DOWN, type Observation } from '../types.ts';
+import { type Cause, type Check, DOWNTIME_EFFECTS, type Observation } from '../types.ts';
 import { DISTRIBUTION_PATTERNS } from './setup-stopped/distributions.ts';
 import { KUBEADM_PATTERNS, type SetupPattern } from './setup-stopped/kubeadm.ts';
 
@@ -19,11 +19,11 @@ const MESSAGES: readonly SetupPattern[] = [...KUBEADM_PATTERNS, ...DISTRIBUTION_
 
 /**
  * Matches the setup tools' messages in order; each line counts for its first pattern only. Vague messages are skipped
- * if the text has better evidence: an error from etcd itself (`isOwn`), or a member list.
+ * if the text has better evidence: an error from etcd itself, or a member list.
  */
 const detectToolMessage: Check = ({ lines, printed = [] }) => {
   const hasBetterEvidence =
-    lines.some(({ isOwn, error, level }) => isOwn === true && (error !== '' || level === 'fatal')) ||
+    lines.some(({ isLoggedByEtcd, error, level }) => isLoggedByEtcd === true && (error !== '' || level === 'fatal')) ||
     printed.some(({ memberList }) => memberList !== undefined);
   const explainedLines = new Set<LogLine>();
   return MESSAGES.filter(({ isVague }) => isVague !== true || !hasBetterEvidence).flatMap(
@@ -70,7 +70,9 @@ const detectRancherLeftovers: Check = ({ lines }) => {
   const refused = lines.filter(({ raw }) => CERTIFICATE_ALERT.test(raw));
   const mentions = lines.filter(({ raw }) => WAS_USED.test(raw));
   // If etcd's own log has a certificate error or a fatal one, that is better evidence than these signs.
-  const hasReason = lines.some(({ isOwn, error, level }) => isOwn && (/x509/.test(error) || level === 'fatal'));
+  const hasReason = lines.some(
+    ({ isLoggedByEtcd, error, level }) => isLoggedByEtcd && (/x509/.test(error) || level === 'fatal'),
+  );
   const [first] = failed;
   if (first === undefined || hasReason || (refused.length === 0 && mentions.length === 0)) return [];
   const hosts = NOT_HEALTHY.exec(first.raw)?.groups?.hosts?.split(/[\s,]+/) ?? [];
@@ -104,7 +106,7 @@ const detectFailedTask: Check = ({ lines, printed = [] }) => {
   const failed = listFacts(printed, 'failedStarts').flatMap(({ fact }) => fact);
   const hosts = unique(failed.map(({ host }) => host));
   const hasReason = lines.some(
-    ({ isOwn, error, level }) => isOwn === true && (REASON.test(error) || level === 'fatal'),
+    ({ isLoggedByEtcd, error, level }) => isLoggedByEtcd === true && (REASON.test(error) || level === 'fatal'),
   );
   if (hosts.length === 0 || hasReason) return [];
   const hostNames = formatList(hosts);
@@ -146,7 +148,7 @@ export const setupStopped: Cause = {
   title: t`The program that sets up etcd stopped or is waiting for something`,
   explanation: t`kubeadm, K3s, Talos, kOps, Ansible and charts have their own preconditions for starting etcd and their own timeouts. The message comes from them: etcd’s certificates and data may be fine.`,
   checks: [detectToolMessage, detectFailedTask, detectRancherLeftovers],
-  leadsTo: [...DOWN, 'data-dir-is-file', 'start-timeout', 'no-existing-cluster', 'config-file-invalid'],
+  leadsTo: [...DOWNTIME_EFFECTS, 'data-dir-is-file', 'start-timeout', 'no-existing-cluster', 'config-file-invalid'],
   isGeneric: true,
   instructions: t`Do what the message asks, then rerun the same program.`,
   commands: [({ log }) => log()],

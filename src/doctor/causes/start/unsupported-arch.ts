@@ -3,7 +3,7 @@
 import { t } from '../../../base/language.ts';
 import { anyCaseOf } from '../../any-of.ts';
 import { etcdIsRunning } from '../../checks/contradictions.ts';
-import { type Cause, DOWN, type Pattern } from '../types.ts';
+import { type Cause, DOWNTIME_EFFECTS, type Pattern } from '../types.ts';
 import { ARCH_IS_SET } from './shared.ts';
 
 const getArch: Pattern['values'] = ({ groups }, { fields }) => ({ arch: groups?.arch ?? fields.arch ?? 'arm' });
@@ -27,18 +27,24 @@ export const unsupportedArch: Cause = {
       values: getArch,
     },
     // 3.5 prints the same words whether it starts or not: only the log level differs.
-    { match: ARCH_IS_SET, on: 'text', certainty: 'proved', values: getArch, when: ({ level }) => level === 'error' },
+    {
+      match: ARCH_IS_SET,
+      searchIn: 'message-and-error',
+      certainty: 'proved',
+      values: getArch,
+      when: ({ level }) => level === 'error',
+    },
     // The level is unknown. Up to 3.4 the architecture is in quotes (`quoted`), and the line means that etcd did start.
     {
       match: ARCH_IS_SET,
-      on: 'text',
+      searchIn: 'message-and-error',
       certainty: 'possible',
       values: getArch,
       when: ({ level }, { groups }) => level === undefined && groups?.quoted === undefined,
     },
   ],
-  ruledOutBy: [etcdIsRunning],
-  leadsTo: DOWN,
+  ruledOutByLaterOutput: [etcdIsRunning],
+  leadsTo: DOWNTIME_EFFECTS,
   instructions: t`Set ETCD_UNSUPPORTED_ARCH={arch} in the service’s environment, then restart the service.`,
   commands: ['echo Environment=ETCD_UNSUPPORTED_ARCH={arch}  # in the unit, under [Service]'],
   fixedBy: 'replay',

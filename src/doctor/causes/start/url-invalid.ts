@@ -13,7 +13,7 @@ import { quoteLine } from '../../engine/patterns.ts';
 import type { Evidence, LogLine, MemberEvidence } from '../../evidence.ts';
 import { getSettingValue, isIpAddress } from '../../queries.ts';
 import { SETTING_REMEDIES } from '../remedies.ts';
-import { type Cause, type Check, DOWN, type Observation } from '../types.ts';
+import { type Cause, type Check, DOWNTIME_EFFECTS, type Observation } from '../types.ts';
 
 /** Errors about a URL, from etcd's types.NewURLs and NewURLsMap and from Go's net/url. */
 const URL_ERROR = anyOf([
@@ -162,8 +162,7 @@ const detectQuotedValue: Check = inPastedText(({ lines }) => {
   const hasFile = lines.some(({ raw }) => USES_FILE.test(raw));
   const quoted = lines.filter(({ raw }) => QUOTED_IN_LIST.test(raw) || (hasFile && QUOTED_IN_FILE.test(raw)));
   const refused = lines.filter(
-    ({ raw, isOwn: hasEtcdLogFormat, isProse }) =>
-      isProse !== true && hasEtcdLogFormat === true && REFUSED_VALUE.test(raw),
+    ({ raw, isLoggedByEtcd, isProse }) => isProse !== true && isLoggedByEtcd === true && REFUSED_VALUE.test(raw),
   );
   const [first] = quoted;
   if (first === undefined || refused.length === 0) return [];
@@ -220,7 +219,7 @@ export const urlInvalid: Cause = {
     },
     {
       match: /expected IP in URL for binding \((?<url>[^)]{1,200})\)/,
-      on: 'text',
+      searchIn: 'message-and-error',
       certainty: 'proved',
       summary: t`A listen URL on HOST uses a hostname: replace the name in $1 with the host’s address or 0.0.0.0.`,
     },
@@ -248,14 +247,14 @@ export const urlInvalid: Cause = {
         /bad (?:IP|port) in address specification/,
         'error parsing endpoint "',
       ]),
-      on: 'text',
+      searchIn: 'message-and-error',
       certainty: 'proved',
     },
     { match: /curl: \(3\)|(?:bad\/illegal format|malformed) (?:or missing )?URL|URL using bad/i, certainty: 'proved' },
   ],
   checks: [detectWrongUrl, detectQuotedValue, detectListenUrlWithName, detectIpv6WithoutBrackets, detectInvalidUrl],
-  ruledOutBy: [etcdIsRunning],
-  leadsTo: [...DOWN, 'flag-value'],
+  ruledOutByLaterOutput: [etcdIsRunning],
+  leadsTo: [...DOWNTIME_EFFECTS, 'flag-value'],
   instructions: t`Correct the URL in the error, also in --initial-cluster: put http:// or https:// before the address and the port after it.`,
   commands: [({ settings }) => settings, 'cat /etc/etcd/etcd.conf'],
   fixedBy: 'replay',

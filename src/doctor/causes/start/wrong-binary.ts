@@ -13,7 +13,7 @@ import { ifText } from '../../log/whole-text.ts';
 import { listFacts } from '../../printed/later.ts';
 import type { PrintedFile } from '../../printed/types.ts';
 import { describeMode, isClosed } from '../file/shared.ts';
-import { type Cause, type Check, DOWN, type Observation, type Pattern, type Remedy } from '../types.ts';
+import { type Cause, type Check, DOWNTIME_EFFECTS, type Observation, type Pattern, type Remedy } from '../types.ts';
 
 /** systemd's exit code for a binary that it cannot execute. */
 const EXEC_FAILED = 203;
@@ -223,8 +223,8 @@ export const wrongBinary: Cause = {
     { match: /code=exited, status=203\/EXEC|Failed at step EXEC|Failed to execute (?:command|\S{0,40}etcd)/ },
   ],
   checks: [detectWrongBinary, detectRefusedProgram, matchFirst(PROGRAM_PATTERNS)],
-  ruledOutBy: [etcdIsRunning],
-  leadsTo: DOWN,
+  ruledOutByLaterOutput: [etcdIsRunning],
+  leadsTo: DOWNTIME_EFFECTS,
   instructions: t`Install the release for this architecture (official builds are static and run on any Linux) at the ExecStart path, verify its checksum and make it executable (chmod 0755).`,
   commands: [({ settings }) => settings, 'uname -m', 'file "$(command -v etcd)"', 'etcd --version'],
   fixedBy: 'replay',

@@ -2,7 +2,7 @@
 
 import { t } from '../../../base/language.ts';
 import { anyCaseOf } from '../../any-of.ts';
-import { chainIsVerified, endedEtcdIsRunning } from '../../checks/contradictions.ts';
+import { chainIsVerified, etcdRunsAfterFatalError } from '../../checks/contradictions.ts';
 import { checkHandshakes } from '../../checks/handshake-causes.ts';
 import type { Cause } from '../types.ts';
 
@@ -29,12 +29,12 @@ export const caNotACa: Cause = {
         'excluded subtree violation',
       ]),
       certainty: 'proved',
-      blames: 'nobody',
+      blames: 'unknown',
     },
   ],
   checks: [checkHandshakes],
   covers: ['path-length', 'name-constraint'],
-  ruledOutBy: [chainIsVerified, endedEtcdIsRunning],
+  ruledOutByLaterOutput: [chainIsVerified, etcdRunsAfterFatalError],
   leadsTo: ['no-existing-cluster', 'wrong-ca'],
   instructions: [
     t`If the CA certificate is not marked as a CA or cannot sign certificates, recreate it with basicConstraints CA:TRUE and keyUsage keyCertSign, and install it on every host. If the CA keeps its key, the certificates that it signed stay valid.`,

@@ -44,9 +44,9 @@ export const caSameNameOtherKey: Cause = {
     {
       match:
         /^x509: certificate signed by unknown authority \(possibly because of "(?<why>x509: (?:ECDSA|Ed25519) verification failure|crypto\/rsa: verification error|x509: signature algorithm specifies an? [^"]{1,80}|[^"]*verification (?:failure|error))" while trying to verify candidate authority certificate "(?<ca>[^"]*)"/,
-      on: 'error',
+      searchIn: 'error',
       certainty: 'proved',
-      blames: 'nobody',
+      blames: 'unknown',
     },
     {
       // The same error, truncated: "x509: certificate signed by unknown authority (possibly because…". The
@@ -54,8 +54,8 @@ export const caSameNameOtherKey: Cause = {
       // and "x509: cannot verify signature".
       match:
         /^x509: certificate signed by unknown authority \(p(?:ossibly)?(?: because(?: of(?: "(?!x509: [ic])[^"]{0,120}"?)?)?)?\s?(?:while.{0,80})?[…>.]{0,3}$/,
-      on: 'error',
-      blames: 'nobody',
+      searchIn: 'error',
+      blames: 'unknown',
       // An error that ends with the CA's name is complete.
       when: ({ error }) => !/candidate authority certificate "[^"]*"\)?$/.test(error),
     },
@@ -65,7 +65,7 @@ export const caSameNameOtherKey: Cause = {
         /x509: (?:ECDSA|Ed25519) verification failure/,
         /(?<!invalid signature by the \w+ certificate: )crypto\/rsa: ?(?:verification error|\.\.|…)/,
       ]),
-      blames: 'nobody',
+      blames: 'unknown',
     },
     {
       match: anyCaseOf([
@@ -79,13 +79,13 @@ export const caSameNameOtherKey: Cause = {
         'SEC_ERROR_BAD_SIGNATURE',
       ]),
       certainty: 'proved',
-      blames: 'nobody',
+      blames: 'unknown',
     },
   ],
   checks: [checkHandshakes, detectOlderCa],
-  ruledOutBy: [chainIsVerified],
+  ruledOutByLaterOutput: [chainIsVerified],
   blocksRequests: true,
-  suggestedBy: { 'certificates-changed': 2 },
+  rankAfterEvent: { 'certificates-changed': 2 },
   leadsTo: ['no-existing-cluster'],
   instructions: [
     t`Compare the fingerprint of the CA file on every host with that of the signing CA; keep one CA and reissue the other CA’s certificates.`,

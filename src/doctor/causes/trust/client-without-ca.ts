@@ -12,7 +12,7 @@ import type { Cause, Check, Pattern } from '../types.ts';
 /** Minimal images lack the public CAs that the discovery service needs. */
 const NO_SYSTEM_CAS: Pattern = {
   match: /https:\/\/discovery\..{0,400}(?:failed to load system roots|unknown authority)/,
-  blames: 'nobody',
+  blames: 'unknown',
   title: t`The host or image has no public CAs, so etcd cannot verify the discovery service`,
   instructions: [
     t`Install the ca-certificates package, or mount the host’s directory into the container: -v /etc/ssl/certs:/etc/ssl/certs:ro. etcd’s own CA is not involved.`,
@@ -43,24 +43,24 @@ export const clientWithoutCa: Cause = {
   confusedWith: { 'wrong-ca': t`If the client has a CA file, it contains a different CA.` },
   patterns: [
     NO_SYSTEM_CAS,
-    { match: /x509: failed to load system roots and no roots provided/, on: 'error', blames: 'nobody' },
-    { match: /certificate is not standards compliant/, blames: 'nobody' },
+    { match: /x509: failed to load system roots and no roots provided/, searchIn: 'error', blames: 'unknown' },
+    { match: /certificate is not standards compliant/, blames: 'unknown' },
     {
       match: /^Error: +context deadline exceeded/,
-      blames: 'nobody',
+      blames: 'unknown',
       when: ifText((lines) => lacksCa(lines) && !namesOtherFault(lines)),
     },
     // Browsers and PowerShell use the system's CAs.
-    { match: /ERR_CERT_AUTHORITY_INVALID|Could not establish trust relationship for the SSL/, blames: 'nobody' },
+    { match: /ERR_CERT_AUTHORITY_INVALID|Could not establish trust relationship for the SSL/, blames: 'unknown' },
     {
       match: /\bno CA file specified|\bno \w{1,20}_ssl_trusted_certificate for/,
       certainty: 'proved',
-      blames: 'nobody',
+      blames: 'unknown',
     },
   ],
   checks: [checkPastedClients, detectClientWithoutCa],
   blocksRequests: true,
-  suggestedBy: { 'certificates-changed': 7 },
+  rankAfterEvent: { 'certificates-changed': 7 },
   leadsTo: ['wrong-ca', 'intermediate-missing'],
   instructions: t`Give the client the cluster’s CA: pass it to etcdctl or curl with --cacert.`,
   commands: [

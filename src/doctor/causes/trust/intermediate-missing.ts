@@ -15,11 +15,17 @@ export const intermediateMissing: Cause = {
     'wrong-ca': t`Check the certificate’s issuer. If the trusted CA did not sign that issuer, the certificate comes from a different CA.`,
   },
   patterns: [
-    { match: UNKNOWN_AUTHORITY, on: 'error', certainty: 'possible', blames: 'other', when: isRefusedByMember },
-    { match: /UNABLE_TO_GET_ISSUER_CERT\b|unable to get issuer certificate|verify error:num=2:/i, blames: 'nobody' },
+    {
+      match: UNKNOWN_AUTHORITY,
+      searchIn: 'error',
+      certainty: 'possible',
+      blames: 'other-end',
+      when: isRefusedByMember,
+    },
+    { match: /UNABLE_TO_GET_ISSUER_CERT\b|unable to get issuer certificate|verify error:num=2:/i, blames: 'unknown' },
   ],
   checks: [checkHandshakes],
-  ruledOutBy: [chainIsVerified, refusingMemberIsHealthy],
+  ruledOutByLaterOutput: [chainIsVerified, refusingMemberIsHealthy],
   leadsTo: ['no-existing-cluster'],
   instructions: [
     t`Append the intermediate CA to the certificate file, after the certificate itself. etcd does not need a restart.`,

@@ -13,9 +13,9 @@ export const weakSignature: Cause = {
   patterns: [
     {
       match: /insecure algorithm (?<algorithm>\S+?)["\s]|insecure algorithm (?<algorithm2>\S+)$/,
-      on: 'error',
+      searchIn: 'error',
       certainty: 'proved',
-      blames: 'other',
+      blames: 'other-end',
     },
     {
       match: anyCaseOf([
@@ -29,7 +29,7 @@ export const weakSignature: Cause = {
         'tls: certificate RSA key size too small',
       ]),
       certainty: 'proved',
-      blames: 'nobody',
+      blames: 'unknown',
     },
   ],
   checks: [checkHandshakes],

@@ -146,7 +146,7 @@ export const wrongCa: Cause = {
     'ca-file-empty': t`If openssl s_client lists no "Acceptable client certificate CA names", the CA file is empty; etcd does not report this at startup.`,
     'client-without-ca': t`If the client sets neither --cacert nor ETCDCTL_CACERT (or its equivalent option), it has no CA file.`,
   },
-  patterns: [{ match: UNKNOWN_AUTHORITY, on: 'error', blames: 'other', when: isRefusedByMember }],
+  patterns: [{ match: UNKNOWN_AUTHORITY, searchIn: 'error', blames: 'other-end', when: isRefusedByMember }],
   checks: [
     checkHandshakes,
     checkPastedClients,
@@ -156,10 +156,9 @@ export const wrongCa: Cause = {
     detectMissingPeerCa,
     detectPrintedOtherIssuer,
   ],
-  ruledOutBy: [chainIsVerified, refusingMemberIsHealthy],
+  ruledOutByLaterOutput: [chainIsVerified, refusingMemberIsHealthy],
   blocksRequests: true,
-  // This cause's rank among the consequences of each event that the user may mention; 1 is the likeliest.
-  suggestedBy: { 'host-remade': 6, 'certificates-changed': 1, 'member-added': 7 },
+  rankAfterEvent: { 'host-remade': 6, 'certificates-changed': 1, 'member-added': 7 },
   leadsTo: ['no-existing-cluster'],
   instructions: [
     t`Add the certificate’s CA to the CA file on the rejecting side, or reissue the certificate from a CA in that file.`,

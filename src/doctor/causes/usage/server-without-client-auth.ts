@@ -77,7 +77,7 @@ export const serverWithoutClientAuth: Cause = {
   },
   patterns: buildUsagePatterns('gateway'),
   checks: [checkPastedClients, detectRefusedGateway, detectServerUsageAlone],
-  ruledOutBy: [certificateHasUsages],
+  ruledOutByLaterOutput: [certificateHasUsages],
   instructions: [
     t`Reissue the server certificate with both usages, serverAuth and clientAuth.`,
     t`etcd 3.5 and later can instead use a separate pair: --client-cert-file and --client-key-file.`,

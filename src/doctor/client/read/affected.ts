@@ -60,11 +60,15 @@ function identify(source: Source, consumers: Consumer[], edits: readonly Edit[])
   return new Map(entries);
 }
 
-function describe(source: Source, id: string, { at, kind, name, warning, isOwn }: Consumer): Affected {
-  if (warning !== undefined) return { id, isOwn, warning };
-  if (kind === 'container') return { id, isOwn, name: `"${name}"` };
+function describe(source: Source, id: string, { at, kind, name, warning, isEditTarget }: Consumer): Affected {
+  if (warning !== undefined) return { id, isEditTarget, warning };
+  if (kind === 'container') return { id, isEditTarget, name: `"${name}"` };
   const { line, file } = locate(source, at);
-  return { id, isOwn, name: file === undefined ? t`"${name}" (line ${line})` : t`"${name}" (${file}, line ${line})` };
+  return {
+    id,
+    isEditTarget,
+    name: file === undefined ? t`"${name}" (line ${line})` : t`"${name}" (${file}, line ${line})`,
+  };
 }
 
 /**
@@ -94,7 +98,7 @@ function listForeignFiles(source: Source, edits: readonly Edit[]): Affected[] {
     .filter(holdsVariables)
     .map(({ path: file = '' }) => ({
       id: file,
-      isOwn: false,
+      isEditTarget: false,
       warning: t`Other programs may read ${file} too. Check that before you edit it.`,
     }));
 }
@@ -104,7 +108,7 @@ export function listAffected(own: readonly ConnectionSettings[], edits: readonly
   const source = own[0]?.source;
   if (source === undefined || edits.length === 0) return [];
   const edited = readEdited(source, edits);
-  if (edited === undefined) return [{ id: 'unreadable', isOwn: false, warning: describeUnknownUsers() }];
+  if (edited === undefined) return [{ id: 'unreadable', isEditTarget: false, warning: describeUnknownUsers() }];
   const before = identify(source, listConsumers(source, own), edits);
   const after = identify(edited, listConsumers(edited, own), []);
   // `mayVanish`: an edit of the consumer's own text may take it off the list, which is no change.

@@ -78,16 +78,20 @@ export function listAnchorUsers(before: Source, after: Source, own: readonly Con
   if (!/[\s[{,]\*[\w-]/.test(getOwnText(before))) return [];
   const [old, edited] = [listPlaces(before), listPlaces(after)];
   if (old === undefined || edited === undefined)
-    return [{ id: 'aliases', isOwn: false, warning: describeUnknownUsers() }];
+    return [{ id: 'aliases', isEditTarget: false, warning: describeUnknownUsers() }];
   const ownPaths = listOwnPaths(before, old, own);
   // Both directions are compared, because a removed value is only in the old file, and an added one only in the new.
   return [...listSharedChanges(old, edited), ...listSharedChanges(edited, old)].flatMap((group) => {
     // An unknown program has no known paths, so the place where the value is written counts as its own.
     const written = ownPaths.length === 0 ? group.find(({ node }) => !node.alias && !node.isMerged) : undefined;
-    const isOwn = (place: Place) =>
+    const isEditTarget = (place: Place) =>
       place === written || ownPaths.some((path) => `${place.path}.`.startsWith(`${path}.`));
     return group
       .filter(({ isInJob }) => !isInJob)
-      .map((place) => ({ id: `${before.part.path} ${place.path}`, name: `"${place.name}"`, isOwn: isOwn(place) }));
+      .map((place) => ({
+        id: `${before.part.path} ${place.path}`,
+        name: `"${place.name}"`,
+        isEditTarget: isEditTarget(place),
+      }));
   });
 }

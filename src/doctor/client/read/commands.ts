@@ -46,6 +46,8 @@ export interface Program {
 export const MENTION = /^(?:echo|printf|which|type|hash|test|command -v|\[\[?) /;
 
 const NO_SWITCHES = /^$/;
+/** A text without a colon has no YAML map, and need not be parsed. */
+const YAML_KEY_MARKER = /:/;
 /** The most variables with flags that are read together. */
 const MAX_FLAG_LISTS = 50;
 
@@ -67,18 +69,18 @@ function findUnknownFlags(words: Word[]): Word | undefined {
 
 /** Adds flags after the program's name, or before the flag by which the program was recognized. */
 function addFlags(command: ShellCommand, program: Program, anchor: Word, settings: SettingPair[]): Splice[] {
-  const isFlag = anchor.text.startsWith('-');
+  const isAnchorFlag = anchor.text.startsWith('-');
   // curl and wget, the programs without a `prefix` for variables, get a space: curl does not accept `=`.
-  const separator = isFlag || program.prefix !== undefined ? '=' : ' ';
+  const separator = isAnchorFlag || program.prefix !== undefined ? '=' : ' ';
   const flags = settings.flatMap(([key, value]) => {
     // On a command line, `write` quotes the value. An item of a YAML list (`isItem`) can only be quoted as a whole.
     if (!anchor.isItem) return key + separator + anchor.write(value);
     return separator === '=' ? `${key}=${value}` : [key, value];
   });
   // In a YAML list, new items follow their anchor, and must not separate a flag from its value in the next item.
-  const hasValueInNextItem = isFlag && anchor.isItem && !anchor.text.includes('=');
+  const hasValueInNextItem = isAnchorFlag && anchor.isItem && !anchor.text.includes('=');
   const nextItem = hasValueInNextItem ? command.words[command.words.lastIndexOf(anchor) + 1] : undefined;
-  return command.insert(flags, nextItem ?? anchor, isFlag ? 'before' : 'after');
+  return command.insert(flags, nextItem ?? anchor, isAnchorFlag ? 'before' : 'after');
 }
 
 /** Reads one command as a connection. Its anchor is the word by which the program was recognized. */
@@ -86,26 +88,30 @@ function toSection(source: Source, command: ShellCommand, program: Program): Sec
   const index = command.words.findLastIndex(({ text }) => program.word.test(text));
   const anchor = command.words[index];
   if (anchor === undefined) return undefined;
-  const isFlag = anchor.text.startsWith('-');
+  const isAnchorFlag = anchor.text.startsWith('-');
   // `echo etcdctl` only names the program, but `echo $(etcdctl …)`, a substitution, runs it.
   const isMentioned = command.nesting !== 'substitution' && MENTION.test(command.statement?.words.join(' ') ?? '');
-  if (source.isFile && !isFlag && isMentioned) return undefined;
+  if (source.isVerbatimFile && !isAnchorFlag && isMentioned) return undefined;
   const wordsBefore = command.words.slice(0, index);
-  const words = command.words.slice(isFlag ? 0 : index + 1);
+  const words = command.words.slice(isAnchorFlag ? 0 : index + 1);
   const isEnvironmentDropped = dropsVariables(wordsBefore);
 
   const inheritedVariables: Field[] = [];
   // A container has variables of its own, which sudo does not drop.
   if (program.prefix !== undefined && (!isEnvironmentDropped || usesContainer(wordsBefore))) {
-    // Only a command that is typed in the user's shell gets that shell's variables.
-    const hasOwnEnvironment = isFlag || command.container || source.launch || readUnit(source);
+    // Only a command that is typed in the user's shell gets that shell's variables. A program that is recognized by a
+    // flag, such as K3s by --datastore-endpoint, runs as a service. `source.launch` is set if a unit, script or
+    // manifest that was read too leads to this file.
+    const hasOwnEnvironment = isAnchorFlag || command.container || source.launch || readUnit(source);
     if (!hasOwnEnvironment) inheritedVariables.push(...readEnvironment(source, program.prefix));
     inheritedVariables.push(...command.variables);
   }
   // Flags are often spread over several variables, so all such lists are read together. Only the flag that
   // identifies the program is not taken from the other lists.
   const flagLists =
-    isFlag && isFlagList(command) ? readCommands(source).commands.filter(isFlagList).slice(0, MAX_FLAG_LISTS) : [];
+    isAnchorFlag && isFlagList(command)
+      ? readCommands(source).commands.filter(isFlagList).slice(0, MAX_FLAG_LISTS)
+      : [];
   const unknown = findUnknownFlags(words);
   // The TLS settings may be in a file that the script sources and that the doctor has not read.
   const unreadFile = program.prefix && !isEnvironmentDropped ? command.sourced : undefined;
@@ -123,6 +129,7 @@ function toSection(source: Source, command: ShellCommand, program: Program): Sec
       ...readFlags(source, words, program.switches ?? NO_SWITCHES),
     ],
     container: command.container,
+    // The command also says how the program is started: as which user, in which folder, with which variables.
     launch: command,
     words,
     // 'additions' is what the doctor is left in doubt about: the program may get more settings.
@@ -161,6 +168,8 @@ function addVariables(source: Source, beside: Field, settings: SettingPair[]): S
     /^(?:Environment=|\s*- )/.test(lead) ? quoteUnitWord(`${key}=${value}`) : `${key}=${quote(value)}`;
   const prefix = /^\s*(?:export |ENV |Environment=|- )?/.exec(lead)?.[0] ?? '';
   const endsLine = /^\s*(?:#.*)?$/.test(slice(source, { start: beside.end, end: line.end }));
+  // True for `export ETCDCTL_API=3` alone on a line. False for `ETCDCTL_API=3 etcdctl …` and `docker run -e
+  // ETCDCTL_API=3`.
   const hasOwnLine = endsLine && (prefix === lead || prefix.trim() !== '');
   if (hasOwnLine) return [{ after: beside.end, text: settings.map((pair) => prefix + write(pair)).join('\n') }];
   // Within a command, the new variables go before the existing one. For Docker, each needs its own -e.
@@ -185,21 +194,22 @@ export const variables =
   (prefix: string, refine: Program['refine'] = (section) => section): Format =>
   (source) => {
     if (!source.text.includes(prefix)) return [];
-    const isOwn = ({ key }: Field) => key.startsWith(prefix);
+    const hasPrefix = ({ key }: Field) => key.startsWith(prefix);
     const { commands, variables: assigned } = readCommands(source);
     const containers = [...listContainers(source), ...commands.filter(({ words }) => usesContainer(words))];
     const containerSections = containers.flatMap((each): Section | [] => {
-      const fields = each.variables.filter(isOwn);
+      const fields = each.variables.filter(hasPrefix);
       const last = fields.at(-1);
       if (last === undefined) return [];
-      // A container of a manifest (`node`) has its own way to add variables, unless they are written as NAME=value.
+      // `each` is a container of a YAML file, which has a `node`, or a command such as `docker run`. The former may
+      // bring its own `addVariables`. Without that, new variables are written as NAME=value beside the last one.
       const add: Section['add'] =
         ('node' in each && each.addVariables) || ((settings) => addVariables(source, last, settings));
       return refine({ start: last.start, style: 'variable', fields, add, launch: each }, [], source) ?? [];
     });
     if (containerSections.length > 0) return containerSections;
     const words = commands.flatMap((command) => command.words);
-    const fields = [...assigned, ...readAssignments(source, words)].filter(isOwn);
+    const fields = [...assigned, ...readAssignments(source, words)].filter(hasPrefix);
     const last = fields.at(-1);
     const isInContainer =
       /^[ \t]+environment:/m.test(source.text) || commands.some((each) => usesContainer(each.words));
@@ -209,6 +219,9 @@ export const variables =
     // Without a NAME=value anywhere, the variables may be the keys of a YAML map.
     const sections: Section[] = last
       ? [{ start: last.start, style: 'variable', fields, container, add: add(last) }]
-      : yamlMaps(/:/, ({ children }) => children.some(isOwn) && { style: 'variable', container })(source);
+      : yamlMaps(
+          YAML_KEY_MARKER,
+          ({ children }) => children.some(hasPrefix) && { style: 'variable', container },
+        )(source);
     return sections.flatMap((section) => refine(section, [], source) ?? []);
   };

@@ -42,8 +42,8 @@ function findAddresses(
     const fields = /^[A-Z\d]+_/.test(found.key) ? [found] : section.fields.filter(({ key }) => key === found.key);
     return { addresses: fields.flatMap(listAddresses), assumptions: [] };
   }
-  // `knownOnly` marks pasted text. An excerpt often lacks the address, while the error below it has one.
-  const loggedUrl = source.knownOnly ? /\bhttps?:\/\/[\w.-]{1,253}:2379\b/.exec(source.text) : null;
+  // `knownClientsOnly` marks pasted text. An excerpt often lacks the address, while the error below it has one.
+  const loggedUrl = source.knownClientsOnly ? /\bhttps?:\/\/[\w.-]{1,253}:2379\b/.exec(source.text) : null;
   const text = loggedUrl?.[0] ?? defaultEndpoint;
   const key = chooseKey(section, keys) ?? '';
   if (text === undefined) return { addresses: [], assumptions: [] };
@@ -205,12 +205,13 @@ function listTargets(
 /** Which targets the doctor can test from the host. That is not all of them if the program's container has its own network. */
 function readNetwork({ source, section, targets }: ConnectionSettings) {
   const { container } = section;
-  // A pasted text (`knownOnly`) may be an excerpt without its network settings, whereas a file or a typed command is
-  // complete. Outside a file, only a command that creates the container gives it `networks`.
-  const isIsolated = container?.hasOwnNetwork && (source.isFile || (container.networks && !source.knownOnly));
+  // A pasted text (`knownClientsOnly`) may be an excerpt without its network settings, whereas a file or a typed
+  // command is complete. Outside a file, only a command that creates the container gives it `networks`.
+  const isIsolated =
+    container?.hasOwnNetwork && (source.isVerbatimFile || (container.networks && !source.knownClientsOnly));
   const neighbors = isIsolated && container.networks ? listContainerAddresses(source, container.networks) : undefined;
   const isUnresolved = (host: string) =>
-    source.isFile && isIsolated && SERVICE_NAME.test(host) && !neighbors?.has(host);
+    source.isVerbatimFile && isIsolated && SERVICE_NAME.test(host) && !neighbors?.has(host);
   // `obstacle` is a reason why nothing of this connection can be checked.
   const reachable = targets.filter(({ address }) => !section.obstacle && !isUnresolved(address.host));
   const dialsNeighbor = reachable.some(({ address }) => neighbors?.has(address.host));

@@ -28,7 +28,7 @@ export interface Consumer {
   /** What it receives. It is only compared, and never shown. */
   settings: unknown;
   /** It is the connection for which the edit is meant. */
-  isOwn: boolean;
+  isEditTarget: boolean;
   /** The consumer may be gone from the list after an edit of its own text. That does not count as a change. */
   mayVanish?: true;
 }
@@ -54,12 +54,12 @@ function listTargets(section: Section, { settings }: Rules, own: Own): Consumer[
   const fields = section.fields.filter(isReceived);
   const values = Object.values(otherRoles).map((keys) => findText({ fields }, keys));
   const { start: at, container, label } = section;
-  // Containers can share their lines through a YAML anchor, so the offset does not identify one. Their `mount`
-  // functions, which add a mount, are compared only to tell them apart.
+  // Containers can share their lines through a YAML anchor, so the offset does not identify one. Their `addMounts`
+  // functions are compared only to tell them apart.
   const ownConnection = own.find(
-    (each) => each.section.start === at && each.section.container?.mount === container?.mount,
+    (each) => each.section.start === at && each.section.container?.addMounts === container?.addMounts,
   );
-  const isOwn = ownConnection !== undefined;
+  const isEditTarget = ownConnection !== undefined;
   const addressFields = section.fields.filter(({ key }) => urls.includes(key) || hosts.includes(key));
   const addresses = addressFields.flatMap(listAddresses).map((address): Consumer => {
     const text = formatAddress(address);
@@ -68,16 +68,22 @@ function listTargets(section: Section, { settings }: Rules, own: Own): Consumer[
       !ownConnection?.rules.isGeneral || ownConnection.targets.some((each) => formatAddress(each.address) === text);
     // Another job or backend is reported by its name, and anything else by its address.
     const isCommandLine = section.words !== undefined;
-    const name = !isOwn && label && !isCommandLine ? label : text;
-    return { kind: 'address', at, name, settings: [text, values], isOwn: isOwn && isEtcd };
+    const name = !isEditTarget && label && !isCommandLine ? label : text;
+    return { kind: 'address', at, name, settings: [text, values], isEditTarget: isEditTarget && isEtcd };
   });
   // Prometheus finds further targets through service discovery, and they get the same settings. The targets of
   // file_sd_configs are read from their files instead.
   const discoveries = section.fields
     .filter(({ key }) => /^(?!file_)\w+_sd_configs$/.test(key))
-    .map(({ key }) => ({ kind: key, at, name: isOwn ? key : label || key, settings: values, isOwn: false }));
+    .map(({ key }) => ({
+      kind: key,
+      at,
+      name: isEditTarget ? key : label || key,
+      settings: values,
+      isEditTarget: false,
+    }));
   if (addresses.length > 0) return [...addresses, ...discoveries];
-  return [{ kind: 'connection', at, name: label ?? '', settings: [toValues(addressFields), values], isOwn }];
+  return [{ kind: 'connection', at, name: label ?? '', settings: [toValues(addressFields), values], isEditTarget }];
 }
 
 function listConnections(source: Source, own: Own): Consumer[] {
@@ -106,7 +112,7 @@ function listUnseen(source: Source, own: Own): Consumer[] {
       at,
       warning: shared.warning,
       settings: toValues(shared.fields),
-      isOwn: false,
+      isEditTarget: false,
       mayVanish: true,
     };
   });
@@ -132,7 +138,7 @@ function repeatsConnection(command: ShellCommand, { section, targets }: Connecti
 }
 
 /**
- * Lists the shell commands. A command that is an etcd connection gets `isOwn`, so that it is not reported twice:
+ * Lists the shell commands. A command that is an etcd connection gets `isEditTarget`, so that it is not reported twice:
  * `listConnections` already compares it.
  */
 function listCommands(source: Source, own: Own): Consumer[] {
@@ -154,7 +160,7 @@ function listCommands(source: Source, own: Own): Consumer[] {
       at: statement.start,
       name: /^[\w./-]{1,60}$/.test(texts[0] ?? '') ? posix.basename(texts[0] ?? '') : t`a command`,
       settings: [texts, inherits ? toValues(variables.filter(isReceived)) : []],
-      isOwn: statements.has(statement) || own.some((each) => repeatsConnection(command, each)),
+      isEditTarget: statements.has(statement) || own.some((each) => repeatsConnection(command, each)),
       mayVanish: true,
     };
   });
@@ -177,7 +183,7 @@ function listContainerSettings(source: Source, own: Own): Consumer[] {
       at: node.start,
       name: nameContainer(node),
       settings: [toValues(variables), mounted.map(({ start, end }) => source.text.slice(start, end))],
-      isOwn: own.some(({ section }) => section.container === container),
+      isEditTarget: own.some(({ section }) => section.container === container),
     };
   });
 }

@@ -77,7 +77,7 @@ function readPodContainer(source: Source, spec: YamlNode, node: YamlNode): Manif
       host: host && [host, getText(each, 'subPath')].filter(Boolean).join('/'),
     };
   });
-  // Returns the edits that mount these host paths too, read-only and at the same paths. It is the container's `mount`.
+  // Returns the edits that mount these host paths too, read-only and at the same paths.
   const addMounts = (paths: string[]) => {
     // The pods of a template may run on hosts that do not have the files.
     if (/^kind: *["']?(?:Deployment|\w+Set|\w*Job)\b/m.test(source.text)) return undefined;
@@ -108,7 +108,7 @@ function readPodContainer(source: Source, spec: YamlNode, node: YamlNode): Manif
     // `elsewhere` is a part that may hold the TLS settings, but cannot be read here.
     elsewhere: envFrom,
     user: toUserId(getText(node, 'securityContext.runAsUser') ?? getText(spec, 'securityContext.runAsUser')),
-    container: { mounts, mount: addMounts, isPod: true, hasOwnNetwork, folder: getText(node, 'workingDir') },
+    container: { mounts, addMounts, isPod: true, hasOwnNetwork, folder: getText(node, 'workingDir') },
     addVariables: (settings) => addYaml(source, node, { env: settings.map(([name, value]) => ({ name, value })) }),
     expand: (value) => ({
       ...value,
@@ -196,9 +196,9 @@ function readService(source: Source, root: YamlNode, node: YamlNode): ManifestCo
     user: toUserId(fill(getText(node, 'user'))),
     container: {
       mounts: [...volumes, ...secretsAndConfigs],
-      ...(!inherited && !override && { mount: addMounts }),
+      ...(!inherited && !override && { addMounts }),
       hasOwnNetwork: getText(node, 'network_mode') !== 'host',
-      networks: source.isFile ? { names: listNetworks(root, node), composeFolder: folder } : undefined,
+      networks: source.isVerbatimFile ? { names: listNetworks(root, node), composeFolder: folder } : undefined,
       // The image serves only to look up its default user, so it is left out if the service sets one or builds its own.
       image: getChild(node, 'user') || getChild(node, 'build') ? undefined : fill(getText(node, 'image')),
       folder: getText(node, 'working_dir'),
@@ -287,9 +287,9 @@ export function readContainerCommand(source: Source, command: Launch & { words: 
     user: toUserId(user),
     container: {
       mounts,
-      // `mount` returns the edit that mounts further paths: here, -v options after the subcommand.
+      // Further mounts become -v options after the subcommand.
       ...(hasAllMounts && {
-        mount: (paths) => append(run, paths.map((path) => ` -v ${quote(`${path}:${path}:ro`)}`).join('')),
+        addMounts: (paths) => append(run, paths.map((path) => ` -v ${quote(`${path}:${path}:ro`)}`).join('')),
       }),
       ...(createsContainer && { hasOwnNetwork: !networks.includes('host'), networks: { names: networks } }),
       // The image serves only to look up its default user.

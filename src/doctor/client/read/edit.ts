@@ -118,9 +118,10 @@ const CLIENT_FOLDER = /^\/etc\/etcd-clients\/[^/]+$/;
 export function listNewMounts({ source, section }: ConnectionSettings, change: ClientChange): string[] {
   const { container, fields } = section;
   if (container === undefined) return [];
-  // A pasted excerpt (`knownOnly`) may lack the mounts. A folder that its settings name is then assumed to be mounted.
+  // A pasted excerpt (`knownClientsOnly`) may lack the mounts. A folder that its settings name is then assumed to be
+  // mounted.
   const showsAccess = (named: string, path: string) =>
-    named === path || (source.knownOnly && posix.dirname(named) === posix.dirname(path));
+    named === path || (source.knownClientsOnly && posix.dirname(named) === posix.dirname(path));
   const paths = FILE_ROLES.flatMap((role) => change[role] ?? [])
     .filter((path) => path.startsWith('/') && followMounts(container.mounts, path, 'host') === undefined)
     .filter((path) => !fields.some(({ values }) => showsAccess(values[0]?.text ?? '', path)));
@@ -138,8 +139,8 @@ export function planMounts(connection: ConnectionSettings, change: ClientChange)
   const overlaps = container.mounts.some(({ inside }) =>
     paths.some((path) => inside !== '' && (isWithin(path, inside) || isWithin(inside, path))),
   );
-  // `container.mount` returns the splices that add mounts. It is absent unless all present mounts are known.
-  return overlaps ? undefined : container.mount?.(paths);
+  // `addMounts` is absent unless all present mounts are known.
+  return overlaps ? undefined : container.addMounts?.(paths);
 }
 
 /**

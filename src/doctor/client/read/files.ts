@@ -56,7 +56,7 @@ interface Reference {
 
 /** @param pattern relative to the folder of the current file @returns nothing for pasted text */
 export function openFiles(source: Source, pattern: string, { at, ifMissing, notes }: Reference): Source[] {
-  if (!source.isFile) return [];
+  if (!source.isVerbatimFile) return [];
   const mounts = pattern.startsWith('/') ? source.launch?.container?.mounts : undefined;
   const onHost = (mounts && followMounts(mounts, pattern, 'inside')) ?? pattern;
   // The files are unknown if the path still has a variable or template, or has a `*` in a folder's name.

@@ -187,7 +187,7 @@ function findTlsSwitch(source: Source, related: Literal[], endpoint: Literal): T
   if (setting === undefined) return { state: 'absent' };
   if (setting.text.toLowerCase() === 'true') return { state: 'on', setting };
   if (!endpoint.text.includes('://')) return { state: 'scheme', setting };
-  if (source.isFile && endpoint.text.startsWith('https:')) return { state: 'contradicted', setting };
+  if (source.isVerbatimFile && endpoint.text.startsWith('https:')) return { state: 'contradicted', setting };
   return { state: 'off', setting };
 }
 

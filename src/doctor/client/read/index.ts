@@ -34,8 +34,8 @@ const MAX_CHARACTERS = 512 * 1024;
  * itself.
  */
 function describeProgram({ program }: Client, { container }: Section): ClientProgram {
-  // `mount` is set only for a container whose whole definition was read.
-  if (container?.mount === undefined) return program;
+  // `addMounts` is set only for a container whose whole definition was read.
+  if (container?.addMounts === undefined) return program;
   const { service: _, ...contained } = program;
   return container.isPod ? { ...contained, reload: 'automatic' } : contained;
 }
@@ -57,9 +57,9 @@ function addEditing(config: ReadSettings, group: readonly Candidate[]): ClientCo
     if (source === undefined || splices === undefined) return [];
     const edits = toEdits(source, splices);
     // A pasted command is easier to run again than to edit.
-    return source.isFile || source.knownOnly ? edits : addCorrectedCommands(source.text, edits);
+    return source.isVerbatimFile || source.knownClientsOnly ? edits : addCorrectedCommands(source.text, edits);
   };
-  const affectsOthers = (edits: Edit[]) => listAffected(own, edits).some(({ isOwn }) => !isOwn);
+  const affectsOthers = (edits: Edit[]) => listAffected(own, edits).some(({ isEditTarget }) => !isEditTarget);
   return {
     ...config,
     edit(change) {
@@ -121,7 +121,7 @@ interface Reading {
  * matter.
  */
 function markAlternatives(source: Source, candidates: Candidate[]): void {
-  if (source.knownOnly) return;
+  if (source.knownClientsOnly) return;
   const settings = candidates.map(({ config: { endpoints, ca, certificate, key } }) =>
     JSON.stringify([endpoints.map(({ url }) => url), ca?.path, certificate?.path, key?.path]),
   );
@@ -171,7 +171,7 @@ function readFaults(source: Source, { defaultEndpoint: _, ...client }: Client): 
 export function readClientText(text: string, options: ReadOptions = {}): Reading {
   const source = createSource(text.length > MAX_CHARACTERS ? '' : text, options);
   // A unit or a Compose file may pass further configuration files to its programs.
-  const files = source.isFile ? listLaunchedFiles(source) : [];
+  const files = source.isVerbatimFile ? listLaunchedFiles(source) : [];
   // The user's file starts at offset 0. It is one of those files if reading began at the unit or Compose file.
   const givenFile = files.find(({ part }) => part.start === 0);
   if (givenFile !== undefined) return readSource(givenFile);
@@ -202,10 +202,10 @@ function readSource(source: Source): Reading {
   const errorAt = CLIENTS.some(({ marker }) => marker?.test(text)) ? readYaml(source).errorAt : undefined;
   if (errorAt !== undefined)
     return { configs: [], problem: { ...locate(source, errorAt), message: describeInvalidYaml() } };
-  if (source.isFile && configs.length > 0) return { configs };
+  if (source.isVerbatimFile && configs.length > 0) return { configs };
   if (toEtcd[0] !== undefined) return { configs: [], problem: explainObstacle(source, toEtcd[0]) };
   // In pasted text, nothing is guessed.
-  if (source.knownOnly) return { configs: [] };
+  if (source.knownClientsOnly) return { configs: [] };
   // No port or name points to etcd. But the user says that this is a client of etcd, which may listen on any port.
   const usable = ofKnownPrograms.filter(isUsable);
   const likely = usable.filter(({ config: { ca, certificate, program, endpoints } }) => {
@@ -218,11 +218,12 @@ function readSource(source: Source): Reading {
   for (const { config } of likely) config.assumptions.push(t`Assuming ${config.endpoints[0]?.url} is etcd.`);
   if (likely.length > 0) return { configs: mergeGroups(likely) };
   // A client's `signature` recognizes its file even if a mistake hides the connection.
-  const owner = source.isFile ? CLIENTS.find(({ signature }) => signature?.test(text)) : undefined;
+  const owner = source.isVerbatimFile ? CLIENTS.find(({ signature }) => signature?.test(text)) : undefined;
   if (owner !== undefined) return { configs: readFaults(source, owner) };
   // The file is a known service's. A guess would take its other connections for etcd.
   if (ofKnownPrograms.some(({ config }) => config.program.service !== undefined)) return { configs: [] };
-  const hasResult = (each: Candidate) => isUsable(each) || (source.isFile && each.config.unchecked !== undefined);
+  const hasResult = (each: Candidate) =>
+    isUsable(each) || (source.isVerbatimFile && each.config.unchecked !== undefined);
   const library = read({ isLibrary: true }).find(hasResult);
   return {
     configs: combine(source, library ? [library] : readCandidates(source, describeOtherClient()).filter(hasResult)),
@@ -234,7 +235,7 @@ function readSource(source: Source): Reading {
  * one.
  */
 function readOtherContainers(source: Source, known: Candidate[]): Candidate[] {
-  if (!source.isFile || known.length === 0 || listContainers(source).length < 2) return [];
+  if (!source.isVerbatimFile || known.length === 0 || listContainers(source).length < 2) return [];
   // undefined excludes the connections that are in no container.
   const taken = new Set([undefined, ...known.map(({ connection }) => connection.section.container)]);
   return readCandidates(source, describeOtherClient()).filter(

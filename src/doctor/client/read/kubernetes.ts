@@ -41,7 +41,7 @@ export const KUBERNETES: Client[] = [
       commandLines(/--etcd-servers/, { word: /^--etcd-servers(?:=|$)/ }),
       // The second format finds the command if --etcd-servers is missing or misspelled.
       (source) =>
-        source.isFile ? commandLines(/kube-apiserver/, { word: /^--etcd-(?:ca|cert)file(?:=|$)/ })(source) : [],
+        source.isVerbatimFile ? commandLines(/kube-apiserver/, { word: /^--etcd-(?:ca|cert)file(?:=|$)/ })(source) : [],
     ],
     check: checkApiServer,
     needsPort: true,

@@ -53,7 +53,7 @@ export const k3sSettings: Format = (source) => {
       .find((found) => found.length > 0) ?? [];
   const { path = '' } = source.part;
   // Pasted text has no other files to merge with.
-  if (!source.isFile) return inThisFile;
+  if (!source.isVerbatimFile) return inThisFile;
   const isConfigFile =
     /\.ya?ml$/.test(path) && (/^datastore-/m.test(getOwnText(source)) || path.includes('/k3s/config.yaml'));
   const command = readCommands(source).commands.find(
@@ -150,7 +150,7 @@ function readScrapeJob(job: YamlNode, source: Source): Partial<Section> | false 
   );
   // `addTargetFiles` reads the targets of file_sd_configs, except in pasted text.
   const discoveries = job.children.filter(
-    ({ key }) => key.endsWith('_sd_configs') && (key !== 'file_sd_configs' || !source.isFile),
+    ({ key }) => key.endsWith('_sd_configs') && (key !== 'file_sd_configs' || !source.isVerbatimFile),
   );
   const isDynamic = isRewritten || (discoveries.length > 0 && !getChild(job, 'static_configs'));
   return {

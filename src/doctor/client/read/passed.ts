@@ -28,7 +28,7 @@ function isExpanded({ text }: Source, { key }: Field): boolean {
  */
 export function listEffective(source: Source): Literal[] {
   // Pasted text may be an excerpt, so it does not show which lines take effect.
-  if (!source.isFile) return listLiterals(source);
+  if (!source.isVerbatimFile) return listLiterals(source);
   const { commands, variables, replaced: replacedRanges } = readCommands(source);
   const unit = readUnit(source);
   const isShell = unit !== undefined || isShellFile(source) || source.part.path?.endsWith('.env');
@@ -69,7 +69,7 @@ const NO_SWITCHES = /^$/;
 
 /** For each command or container that is given an address of etcd: its flags and variables, with their final values. */
 export function listPassed(source: Source): Literal[][] {
-  if (!source.isFile) return [];
+  if (!source.isVerbatimFile) return [];
   const isShell = readUnit(source) !== undefined || isShellFile(source);
   const commands = readCommands(source).commands.slice(0, 200);
   const containers = listContainers(source).map(({ variables, container }) => ({

@@ -35,8 +35,8 @@ const NO_WORD = /^(?:#|[\\`^]\s*\n|>$)/;
  * Whether a line that starts with this word was meant to continue the command above it. In a file, any flag or URL
  * counts. In typed or pasted text, only a long flag such as `--cacert` does.
  */
-const continuesCommand = ({ isFile }: Source, word: string): boolean =>
-  (isFile ? /^['"]?(?:--?\w|https?:\/\/)/ : /^['"]?--\w/).test(word);
+const continuesCommand = ({ isVerbatimFile }: Source, word: string): boolean =>
+  (isVerbatimFile ? /^['"]?(?:--?\w|https?:\/\/)/ : /^['"]?--\w/).test(word);
 
 /** The words of each command. A line that starts with a flag continues the command above it, even without a backslash. */
 export function splitCommands(source: Source, { start, end }: TextRange): TextRange[][] {
@@ -46,8 +46,8 @@ export function splitCommands(source: Source, { start, end }: TextRange): TextRa
   for (const { 0: token, index } of source.text.slice(start, end).matchAll(TOKEN)) {
     const span = { start: start + index, end: start + index + token.length };
     // "# etcdctl" is a root prompt in pasted text, and a comment further down in a file.
-    const isReadAsPaste = source.knownOnly;
-    const mayBePrompt = isReadAsPaste || (span.start === 0 && !source.isFile);
+    const isReadAsPaste = source.knownClientsOnly;
+    const mayBePrompt = isReadAsPaste || (span.start === 0 && !source.isVerbatimFile);
     const prompt = mayBePrompt ? ROOT_PROMPT.exec(token) : null;
     if (prompt !== null) {
       commands.push(...splitCommands(source, { start: span.start + prompt[0].length, end: span.end }));

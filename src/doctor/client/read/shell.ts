@@ -89,7 +89,8 @@ class ShellReader {
     this.variables = source.launch?.variables ?? [];
     this.#exported = new Set([...this.#environment.keys(), ...this.variables.map(({ key }) => key)]);
     // The last pattern is a first line such as `#!/bin/sh -a`, which acts like `set -a`.
-    this.#exportsAll = !source.isFile || CRON_LINE.test(getOwnText(source)) || /^#!\S+ -\w*a/.test(getOwnText(source));
+    this.#exportsAll =
+      !source.isVerbatimFile || CRON_LINE.test(getOwnText(source)) || /^#!\S+ -\w*a/.test(getOwnText(source));
     this.#notes = [...(launch?.notes ?? [])];
     this.#folder = launch ? launch.folder : source.shell?.folder;
     if (this.#unit) this.#readUnit(this.#unit);
@@ -127,7 +128,7 @@ class ShellReader {
       const directive = /^(?:Environment=|Exec\w+=[-@+!]*)/.exec(slice(source, first))?.[0] ?? '';
       const open = directive ? findUnmatchedQuote(source.text.slice(first.start, spans.at(-1)?.end)) : undefined;
       if (open !== undefined) this.#notes.push(unmatchedQuote(source, first.start + open));
-      this.#exportsAll = directive !== '' || !source.isFile;
+      this.#exportsAll = directive !== '' || !source.isVerbatimFile;
       const words = [{ ...first, start: first.start + directive.length }, ...rest];
       // A line that is neither a directive nor a section was meant to continue the line above.
       const isStray = !/^(?:\w+ *=|\[)/.test(source.text.slice(first.start, first.end + 9));
@@ -187,8 +188,8 @@ class ShellReader {
       .replace(/^(\w+=)?~(?=\/)/, hasShell ? '$1$HOME' : '$&')
       // systemd passes "$$" on to a shell as "$".
       .replace(/\$\$/g, (whole) => (this.#unit && hasShell ? '$' : whole))
-      .replace(OWN_FOLDER, (whole) => (source.isFile ? getFolder(source) : whole))
-      .replace(/\$PWD\b|\$\{PWD\}|\$\(pwd\)/, (whole) => this.#folder ?? (source.isFile ? '.' : whole));
+      .replace(OWN_FOLDER, (whole) => (source.isVerbatimFile ? getFolder(source) : whole))
+      .replace(/\$PWD\b|\$\{PWD\}|\$\(pwd\)/, (whole) => this.#folder ?? (source.isVerbatimFile ? '.' : whole));
     if (WINDOWS_PATH.test(raw)) return { ...span, text: raw.replaceAll('"', ''), write };
     const text = /["'\\$]/.test(raw) ? splitShellWords(raw, lookUp).join(' ').slice(0, 9999) : raw;
     const name = WHOLE_VARIABLE.exec(raw)?.[1] ?? '';
@@ -275,7 +276,7 @@ class ShellReader {
     const [argument = ''] = names;
     // In HAProxy, "source" takes an address.
     const isSourcing = /^(?:\.|source)$/.test(name) && /^[a-z_./$]/i.test(argument);
-    const isPastedUnitLine = !this.#source.isFile && name.startsWith('EnvironmentFile=');
+    const isPastedUnitLine = !this.#source.isVerbatimFile && name.startsWith('EnvironmentFile=');
     if ((isSourcing || isPastedUnitLine) && this.#sourcedCount++ < MAX_SOURCED) this.#readSourced(first, argument);
     // `cd`, `cd ~` and `cd -` are all taken to lead to $HOME.
     if (name === 'cd' || name === 'pushd')
@@ -334,7 +335,7 @@ class ShellReader {
 
 export function readShell(source: Source): Pick<ShellReader, 'commands' | 'variables' | 'replaced' | 'outline'> {
   const { commands, variables, replaced, outline } = new ShellReader(source);
-  if (!source.isFile || readUnit(source) || isScript(source) || /^[ \t]*export /m.test(source.text))
+  if (!source.isVerbatimFile || readUnit(source) || isScript(source) || /^[ \t]*export /m.test(source.text))
     return { commands, variables, replaced, outline };
   // This is a plain file of variables. Only its name shows that systemd reads it, so elsewhere a fault becomes a gap.
   const isForSystemd = source.part.path?.endsWith('.service.env');

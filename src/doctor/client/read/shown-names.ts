@@ -114,7 +114,7 @@ function listShown(source: Source, endpoint: Literal) {
  * @returns undefined unless the text is a file, not pasted, and shows exactly one name for each role
  */
 export function addShownSettings(source: Source, endpoint: Literal, settings: SettingPair[]): Splice[] | undefined {
-  const shown = source.isFile ? listShown(source, endpoint) : [];
+  const shown = source.isVerbatimFile ? listShown(source, endpoint) : [];
   const splices: Splice[] = [];
   for (const [role, path] of settings) {
     const candidates = shown.filter((each) => each.role === role);

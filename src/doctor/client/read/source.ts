@@ -24,7 +24,7 @@ export interface ReadOptions {
   /** Where the user has typed the command. */
   shell?: ClientShell | undefined;
   /** For pasted text: reads only programs of the table, and only connections that clearly go to etcd. */
-  knownOnly?: boolean | undefined;
+  knownClientsOnly?: boolean | undefined;
   /** Detects a file's role from its content, for files whose setting name is ambiguous. */
   findRole?(path: string): ClientFileRole | undefined;
   /** The "further files", by path: those besides the given one that readers have asked for with `requestFile`. */
@@ -51,7 +51,7 @@ export interface Source extends ReadOptions {
   /** The file that is being read. */
   part: Part;
   /** A program gets a file exactly as it is. Pasted text may be an excerpt, or damaged by copying. */
-  isFile: boolean;
+  isVerbatimFile: boolean;
   launch?: Launch;
   /** The unit, script or manifest that `launch` is from. */
   launcher?: Source;
@@ -188,7 +188,7 @@ export interface ContainerNetworks {
 interface Container {
   mounts: ClientMount[];
   /** Returns the changes that mount these paths too. Present only if all of the container's mounts are known. */
-  mount?(paths: string[]): Splice[] | undefined;
+  addMounts?(paths: string[]): Splice[] | undefined;
   isPod?: true;
   hasOwnNetwork?: boolean;
   /** Present if all of them are known. */
@@ -250,7 +250,7 @@ export const MAX_CONNECTIONS = 500;
 export type Format = (source: Source) => Section[];
 
 export function createSource(raw: string, options: ReadOptions): Source {
-  const { fileName, files = [], entry = fileName, knownOnly } = options;
+  const { fileName, files = [], entry = fileName, knownClientsOnly } = options;
   const parts: Part[] = [];
   let text = '';
   for (const [path, file] of [
@@ -265,7 +265,7 @@ export function createSource(raw: string, options: ReadOptions): Source {
   }
   const part = parts.find(({ path }) => path === entry) ?? { path: entry, start: 0, end: 0, hasCrlf: false };
   const lineStarts = [0, ...Array.from(text.matchAll(/\n/g), ({ index }) => index + 1)];
-  return { ...options, text, lineStarts, parts, part, isFile: fileName !== undefined && !knownOnly };
+  return { ...options, text, lineStarts, parts, part, isVerbatimFile: fileName !== undefined && !knownClientsOnly };
 }
 
 /** Caches a parser's result for each source, because several rows of the table use the same parser. */

@@ -118,8 +118,8 @@ export const readEtcdctl =
       ({ key, start }) => start >= 0 && /^(?:--|ETCDCTL_)(?:endpoint|peers|ca|cert|key)/i.test(key),
     );
     const isOffline = subcommand?.text === 'snapshot' && !words.some(({ text }) => text === 'save');
-    // etcdctl without settings is no client in a paste (`knownOnly`), or in etcd's own unit.
-    const mayUseDefaults = subcommand && !source.knownOnly && !ETCD_SERVER.test(source.text);
+    // etcdctl without settings is no client in a paste (`knownClientsOnly`), or in etcd's own unit.
+    const mayUseDefaults = subcommand && !source.knownClientsOnly && !ETCD_SERVER.test(source.text);
     if (isOffline || (!hasSettings && !mayUseDefaults)) return undefined;
     const api = findText(section, ['ETCDCTL_API']);
     const isV2 = api === '2' || (api === undefined && V2_COMMAND.test(subcommand?.text ?? ''));
@@ -138,7 +138,7 @@ export const readEtcdctl =
       ? t`The endpoints come from a variable or another file. Check the file that sets them.`
       : undefined;
     const assumptions =
-      fields.length < section.fields.length && !source.knownOnly
+      fields.length < section.fields.length && !source.knownClientsOnly
         ? [t`Assuming etcdctl 3.5 or older, which skips verification only if a TLS file is set.`]
         : [];
     // "endpoint health" and "endpoint status" connect to each address separately.

@@ -83,7 +83,7 @@ export const readUnit = parseOnce((source) => {
   const dropped = new Set(all.filter(({ name }, index) => index <= (resets.get(name) ?? -1)));
   const list = (name: string) => all.filter((each) => each.name === name && !dropped.has(each));
   // The directives are not checked in pasted text, or in a script that contains a unit to install.
-  for (const each of source.isFile && !text.startsWith('#!') ? all : []) {
+  for (const each of source.isVerbatimFile && !text.startsWith('#!') ? all : []) {
     const isMisplaced = DIRECTIVES.includes(each.name) && each.section !== 'Service';
     const note = isMisplaced ? notAllowed(each) : checkSpelling(source, each, DIRECTIVES);
     if (note !== undefined) notes.push(note);

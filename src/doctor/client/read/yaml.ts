@@ -144,7 +144,7 @@ export const readYaml = parseOnce((source) => {
   const read = (parsed: ReturnType<typeof parse>, start: number) =>
     parsed.flatMap(({ contents }) => (contents ? convert(source, contents, start, false, nodes) : []));
   // A valid file is read as a whole. In a pasted text or a broken file, the YAML parts have to be found first.
-  if (source.isFile && parseWhole(source).every(({ errors }) => errors.length === 0))
+  if (source.isVerbatimFile && parseWhole(source).every(({ errors }) => errors.length === 0))
     return { nodes, roots: read(parseWhole(source), source.part.start), errorAt: undefined };
   const documents = findDocuments(source);
   const roots = documents.flatMap(({ start, text, errorAt }) =>

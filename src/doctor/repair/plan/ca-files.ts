@@ -5,7 +5,7 @@ import { unique, uniqueBy } from '../../../base/unique.ts';
 import type { FileEvidence } from '../../evidence.ts';
 import { CLIENT, isFlagOn } from '../../queries.ts';
 import type { Authorities } from './authority.ts';
-import { isMoving } from './ca-move.ts';
+import { isPartOfCaMove } from './ca-move.ts';
 import {
   findChain,
   isLoadable,
@@ -39,8 +39,9 @@ export function planCaFiles(change: MemberChange, authorities: Authorities, clus
   for (const port of change.ports) {
     const role = ROLES[port].ca;
     const file = member.files[role];
-    // `trusts` starts with the port's present CAs. For a faulty port, the repaired content replaces them below.
-    if (file !== undefined) change.trusts[port] = readCertificates(file, member.name);
+    // `trustedCasByPort` starts with the port's present CAs. For a faulty port, the repaired content replaces them
+    // below.
+    if (file !== undefined) change.trustedCasByPort[port] = readCertificates(file, member.name);
     if (!faultyPorts.includes(port)) continue;
 
     const ca = getCa(port);
@@ -49,20 +50,20 @@ export function planCaFiles(change: MemberChange, authorities: Authorities, clus
     const sharing = faultyPorts.filter((each) => getCa(each) === ca);
     const isAlsoClientCaFile = file !== undefined && file.path === member.files['client-ca']?.path;
     const verifiesClients = port === 'client' || (isAlsoClientCaFile && sharing.includes('client'));
-    const content = listContent(change.trusts[port] ?? [], { ca, keepsAll: verifiesClients }, cluster);
+    const content = listContent(change.trustedCasByPort[port] ?? [], { ca, keepsAll: verifiesClients }, cluster);
     assignFile(change, role, provideCa(change, port, { ca, content, sharing }, cluster));
     // `faults` decides which findings count as fixed by this change (`REPAIRED` in causes.ts).
     change.faults.add('trust').add('file');
-    if (change.trusts[port]?.some((each) => !isValid(each, cluster.now))) change.faults.add('dates');
+    if (change.trustedCasByPort[port]?.some((each) => !isValid(each, cluster.now))) change.faults.add('dates');
     // A member that only gains a CA still accepts its peers.
-    const keepsPeers = change.trusts[port]?.some((each) => isValid(each, cluster.now) && isSameCa(each, ca));
+    const keepsPeers = change.trustedCasByPort[port]?.some((each) => isValid(each, cluster.now) && isSameCa(each, ca));
     // A file that rejects the peers disconnects the member until it restarts with the new one. If its process started
     // before the file went bad, it is not cut off, but may refuse new connections (`refusesPeers`).
     if (port === 'peer' && !(keepsPeers && file && isLoadable(file))) {
       markCutOff(change, file);
       change.refusesPeers = member.peerUrl?.startsWith('https:') === true;
     }
-    change.trusts[port] = content;
+    change.trustedCasByPort[port] = content;
     change.hasNewCa = true;
   }
 }
@@ -78,13 +79,14 @@ function listContent(
   { ca, keepsAll }: { ca: StoredCertificate; keepsAll: boolean },
   cluster: Cluster,
 ): StoredCertificate[] {
-  // `move` is set if the cluster's CA key is lost, and a successor CA takes over (ca-move.ts). `isMoving` is true for
-  // the lost CA and for its successor.
+  // `move` is set if the cluster's CA key is lost, and a successor CA takes over (ca-move.ts). `isPartOfCaMove` is true
+  // for the lost CA and for its successor.
   const { move, now } = cluster;
-  const isRightFile = present.some((each) => isSameCa(each, ca) || isMoving(cluster, each));
+  const isRightFile = present.some((each) => isSameCa(each, ca) || isPartOfCaMove(cluster, each));
   const keptCas = present.filter((each) => isValid(each, now) && (isRightFile || (keepsAll && each.info.isCa)));
   // During a move to a new CA, an expired old CA is left out: without its key, it cannot be renewed.
-  const neededCas = move && isMoving(cluster, ca) ? [ca, move.successor].filter((each) => isValid(each, now)) : [ca];
+  const neededCas =
+    move && isPartOfCaMove(cluster, ca) ? [ca, move.successor].filter((each) => isValid(each, now)) : [ca];
   return uniqueBy([...keptCas, ...neededCas], ({ info }) => `${info.publicKey} ${info.subject}`);
 }
 
@@ -101,17 +103,17 @@ function needsCa(change: MemberChange, port: Port, ca: StoredCertificate | undef
     // Go checks names before the CA, so a wrong name hides a complaint about the CA.
     const mayHideComplaint =
       member.sample?.healthy !== true && cluster.findings.some(({ id }) => id === 'peer-san-missing');
-    return port === 'peer' && ca !== undefined && (isUntested || mayHideComplaint || isMoving(cluster, ca));
+    return port === 'peer' && ca !== undefined && (isUntested || mayHideComplaint || isPartOfCaMove(cluster, ca));
   }
   // So large a file is the system's store of public CAs, which a repair leaves alone.
   if (file.certificates.length > MAX_BUNDLE) return false;
   if (!isLoadable(file)) return true;
   const trusted = readCertificates(file, member.name).filter((each) => isValid(each, cluster.now));
   const { move } = cluster;
-  if (move && isMoving(cluster, ca) && !trusted.some((each) => isSameCa(each, move.successor))) return true;
+  if (move && isPartOfCaMove(cluster, ca) && !trusted.some((each) => isSameCa(each, move.successor))) return true;
   if (ca === undefined || trusted.some((each) => isSameCa(each, ca))) return false;
   // An expired CA whose key is lost cannot be renewed, so the file does not need it.
-  if (isMoving(cluster, ca) && !isValid(ca, cluster.now)) return false;
+  if (isPartOfCaMove(cluster, ca) && !isValid(ca, cluster.now)) return false;
   // The file lacks `ca`, but may stay if it verifies every certificate that is known to be presented to this port.
   const { members, client } = cluster.evidence;
   const chains =
@@ -159,7 +161,8 @@ function provideCa(
   const isUsualPath = evidence.members.some(
     ({ files }) => files[role]?.path === old?.path && hasOnly(files[role], [ca]),
   );
-  const isOfThisCluster = oldCas.length === 0 || oldCas.some((each) => isSameCa(each, ca) || isMoving(cluster, each));
+  const isOfThisCluster =
+    oldCas.length === 0 || oldCas.some((each) => isSameCa(each, ca) || isPartOfCaMove(cluster, each));
   const roles = sharing.map((each) => ROLES[each].ca);
   const canReplace = old !== undefined && (isUsualPath || isOfThisCluster) && canOverwrite(change, old, roles);
   const name = labelCa(evidence, ca);
@@ -178,7 +181,7 @@ function provideCa(
   const target = isReplaced ? old : chooseNewFile(member, newFileName, cluster);
   installations.push({ target, certificates: content, isShared: isShared(target), spares: sparedPath });
   let text = t`Install the renewed CA ${name} as ${target.path}. Every client needs it as its new CA file.`;
-  if (move && isMoving(cluster, ca)) text = t`Add the CA ${labelCa(evidence, move.successor)} to ${target.path}.`;
+  if (move && isPartOfCaMove(cluster, ca)) text = t`Add the CA ${labelCa(evidence, move.successor)} to ${target.path}.`;
   else if (isContentValid) text = t`Install the cluster’s CA ${name} as ${target.path}.`;
   change.summary.push({ text });
   return target;

@@ -124,7 +124,7 @@ export interface Installation {
   issuance?: Issuance;
   certificates: StoredCertificate[];
   /** The file is written only after all members trust the new CA. */
-  isDeferred?: boolean;
+  waitsForCaTrust?: boolean;
   /** The file is a client's, not one that etcd reads. */
   isOfClient?: true;
   /** The ports that present this certificate. Absent for a CA file or a client's file. */
@@ -150,12 +150,12 @@ export interface MemberChange {
   /** The files that etcd uses after the repair, each described as it is before the repair. */
   files: MemberEvidence['files'];
   /** The CAs that each port trusts afterwards. */
-  trusts: Partial<Record<Port, StoredCertificate[]>>;
+  trustedCasByPort: Partial<Record<Port, StoredCertificate[]>>;
   /**
    * The chain that each port presents afterwards. A certificate that has yet to be issued is left out, so its signer is
    * first.
    */
-  presents: Partial<Record<Port, StoredCertificate[]>>;
+  presentedChainByPort: Partial<Record<Port, StoredCertificate[]>>;
   faults: Set<Fault>;
   /** One sentence for each change to a file. */
   summary: { text: string; issuance?: Issuance; details?: string[] }[];
@@ -186,15 +186,15 @@ export interface MemberChange {
   /** The member is down, and is started only after the members that would refuse it have restarted. */
   startsLast?: boolean;
   /** The member cannot reach its peers until it is started or restarted. */
-  isCutOff: boolean;
+  isCutOffFromPeers: boolean;
 }
 
 export const createChange = (member: MemberEvidence, ports: Port[]): MemberChange => ({
   member,
   ports,
   files: { ...member.files },
-  trusts: {},
-  presents: {},
+  trustedCasByPort: {},
+  presentedChainByPort: {},
   faults: new Set(),
   summary: [],
   losses: [],
@@ -207,7 +207,7 @@ export const createChange = (member: MemberEvidence, ports: Port[]): MemberChang
   opened: [],
   settings: new Map(),
   hasNewCa: false,
-  isCutOff: member.process === undefined,
+  isCutOffFromPeers: member.process === undefined,
 });
 
 /** Whether the user allows the change. It also records the question, so that the caller can ask it. */
@@ -223,7 +223,7 @@ export function hasConsent(change: MemberChange, consent: Consent, { mayReplace 
 export function markCutOff(change: MemberChange, faulty: FileEvidence | undefined): void {
   const { process, peerUrl } = change.member;
   const isLoaded = faulty === undefined || (faulty.changedAt ?? Number.POSITIVE_INFINITY) <= (process?.startedAt ?? 0);
-  if (isLoaded && peerUrl?.startsWith('https:')) change.isCutOff = true;
+  if (isLoaded && peerUrl?.startsWith('https:')) change.isCutOffFromPeers = true;
 }
 
 export const hasFinding = ({ findings }: Cluster, id: string, { name }: MemberEvidence): boolean =>

@@ -72,11 +72,10 @@ function checkIssuance(issuance: Issuance, path: string, { evidence }: Context):
 function checkServer({ before, after }: Transition, all: readonly Transition[], context: Context): Loss[] {
   const { evidence, now, authorities } = context;
   const { member, installations } = after;
-  // `presents.client` is the server certificate's chain on the client port; `trusts.client` are that port's CAs.
-  const chain = before.presents.client;
+  const chain = before.presentedChainByPort.client;
   const [leaf] = chain ?? [];
   // The start of the future chain: the certificate itself, or its signer if it has yet to be issued.
-  const [first, ...rest] = after.presents.client ?? [];
+  const [first, ...rest] = after.presentedChainByPort.client ?? [];
   // No client is affected if the member serves none over TLS today, or keeps its certificate.
   if (leaf === undefined || first === undefined || member.process === undefined) return [];
   const issuance = installations.find(({ ports }) => ports?.includes('client'))?.issuance;
@@ -93,7 +92,7 @@ function checkServer({ before, after }: Transition, all: readonly Transition[], 
 
   const possibleCaFiles = [
     readCertificates(evidence.client?.ca, CLIENT),
-    ...all.map((each) => each.before.trusts.client ?? []),
+    ...all.map((each) => each.before.trustedCasByPort.client ?? []),
     ...listCas(evidence).flatMap((ca) => (ca.info.selfSigned ? [[ca]] : [])),
   ];
   const workingCaFiles = possibleCaFiles.filter((roots) => isAccepted(chain, roots, { purpose: 'server', now }));
@@ -146,20 +145,20 @@ function hasUnreadCa({ files, process }: MemberEvidence): boolean {
 
 /** Finds a CA whose clients the member accepts today, and would refuse after the repair. */
 function checkLostCas({ before, after }: Transition, all: readonly Transition[], context: Context): Loss[] {
-  const { member, trusts, hasNewCa, settings } = after;
-  const keptCas = trusts.client;
+  const { member, trustedCasByPort, hasNewCa, settings } = after;
+  const keptCas = trustedCasByPort.client;
   // Only a running member has clients to lose, and it loads its CA file only if the repair makes it restart.
   if (keptCas === undefined || member.process === undefined || !(hasNewCa || settings.size > 0)) return [];
   const refuse = (name: string) =>
     new HarmfulRepairError(t`The repair would lock out clients with a certificate from ${name}.`);
-  const droppedCa = before.trusts.client?.find((ca) => ca.info.isCa && !hasCa(keptCas, ca));
+  const droppedCa = before.trustedCasByPort.client?.find((ca) => ca.info.isCa && !hasCa(keptCas, ca));
   if (droppedCa !== undefined) throw refuse(labelCa(context.evidence, droppedCa));
   if (!hasUnreadCa(member)) return [];
 
   // The restart loads a CA file that the user has changed. A handshake gives only the names of the loaded CAs, so a
   // new CA with the old name is recognized by not having signed the member's own certificate.
   const cas = listCas(context.evidence);
-  const [leaf] = before.presents.client ?? [];
+  const [leaf] = before.presentedChainByPort.client ?? [];
   const isOwnCertificateTrusted = leaf === undefined || findChain(leaf, keptCas, cas) !== undefined;
   const isGone = (name: string): boolean =>
     keptCas.every(({ info }) => info.subject !== name) || (!isOwnCertificateTrusted && leaf.info.issuer === name);
@@ -180,8 +179,11 @@ function checkGainedCas({ before, after }: Transition, all: readonly Transition[
   const { member } = after;
   // A CA in the file counts, unless a handshake shows that the running member has not loaded it.
   const acceptsToday = (each: MemberChange, ca: StoredCertificate): boolean =>
-    hasCa(each.trusts.client ?? [], ca) && listLoadedCas(each.member, context)?.includes(ca.info.subject) !== false;
-  const addedCas = (after.hasNewCa ? (after.trusts.client ?? []) : []).filter((ca) => !acceptsToday(before, ca));
+    hasCa(each.trustedCasByPort.client ?? [], ca) &&
+    listLoadedCas(each.member, context)?.includes(ca.info.subject) !== false;
+  const addedCas = (after.hasNewCa ? (after.trustedCasByPort.client ?? []) : []).filter(
+    (ca) => !acceptsToday(before, ca),
+  );
   if (addedCas.length > 0 && before.ports.includes('client')) assertSameRevocations(member, all);
 
   const caFiles = all.map((each) => readCertificates(each.before.files['client-ca'], each.before.member.name));

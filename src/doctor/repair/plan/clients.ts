@@ -9,7 +9,7 @@ import { t } from '../../../base/language.ts';
 import { uniqueBy } from '../../../base/unique.ts';
 import type { Evidence, FileEvidence, MemberEvidence } from '../../evidence.ts';
 import { CLIENT } from '../../queries.ts';
-import { isMoving } from './ca-move.ts';
+import { isPartOfCaMove } from './ca-move.ts';
 import {
   findChain,
   hasCa,
@@ -43,7 +43,7 @@ const listRequirements = ({ changes, authorities }: Context): Requirements => ({
   usefulNames: [],
   usages: ['clientAuth'],
   // For each member, the CAs that its client port trusts after the repair.
-  verifiers: changes.flatMap(({ trusts }) => (trusts.client ? [trusts.client] : [])),
+  verifiers: changes.flatMap(({ trustedCasByPort }) => (trustedCasByPort.client ? [trustedCasByPort.client] : [])),
   authority: authorities.clients,
 });
 
@@ -71,9 +71,9 @@ function planOwnCa(change: MemberChange, context: Context): boolean {
   const presentCas = readCertificates(file, CLIENT);
   const validCas = presentCas.filter((each) => isValid(each, now));
   const addedCas: StoredCertificate[] = [];
-  for (const { presents } of changes) {
+  for (const { presentedChainByPort } of changes) {
     // The chain that the member's client port presents after the repair.
-    const [first, ...rest] = presents.client ?? [];
+    const [first, ...rest] = presentedChainByPort.client ?? [];
     if (first === undefined || findChain(first, [...validCas, ...addedCas], rest)) continue;
     const root = [authorities.servers, caMove?.successor].find((each) => each && findChain(first, [each], rest));
     if (root === undefined) {
@@ -203,7 +203,7 @@ export function planHostClients(change: MemberChange, context: Context): void {
     if (!authorities.clients || !findChain(pair.leaf, [authorities.clients], listCas(evidence))) continue;
     const { signer } = chooseSigner(pair.leaf, listRequirements(context), context);
     // If the cluster moves to another CA, the key of that CA has been found.
-    const canSign = listKeyCopies(evidence, signer).length > 0 || isMoving(context, authorities.clients);
+    const canSign = listKeyCopies(evidence, signer).length > 0 || isPartOfCaMove(context, authorities.clients);
     // A missing CA key for these optional certificates must not hold up the repair of other faults.
     if (!canSign && context.findings.length > 0) continue;
     // A certificate that no program uses may have been left to expire on purpose.

@@ -29,8 +29,8 @@ export interface FileSteps {
 }
 
 /** A running etcd does not reread its CA files. Only a restart tests them, so they are installed just before it. */
-function getTime({ isDeferred, ports, isOfClient }: Installation, { member, hasNewCa }: MemberChange): Time {
-  if (isDeferred) return 'deferred';
+function getTime({ waitsForCaTrust, ports, isOfClient }: Installation, { member, hasNewCa }: MemberChange): Time {
+  if (waitsForCaTrust) return 'deferred';
   // `ports` lists the ports that present the file's certificate, so a CA file and a client's file have none.
   const isCaFile = ports === undefined && !isOfClient;
   return member.process !== undefined && hasNewCa && isCaFile ? 'restart' : 'first';

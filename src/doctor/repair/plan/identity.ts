@@ -8,7 +8,7 @@ import { getSignatureAlgorithm } from '../../../pki/certificate-builder.ts';
 import { isValidForHost } from '../../../pki/hostname.ts';
 import type { FileEvidence, MemberEvidence } from '../../evidence.ts';
 import { getSettingValue, isIpAddress, splitList } from '../../queries.ts';
-import { isMoving } from './ca-move.ts';
+import { isPartOfCaMove } from './ca-move.ts';
 import {
   findChain,
   isIssuedBy,
@@ -147,7 +147,7 @@ export function chooseSigner(
     verifiers.length === 0 &&
     !findChain(previous, listCas(evidence), []);
   // A move replaces CAs whose keys are lost with a successor, which then signs directly.
-  if (move !== undefined && !isOfUnknownCa && isMoving(context, authority))
+  if (move !== undefined && !isOfUnknownCa && isPartOfCaMove(context, authority))
     return { signer: move.successor, chain: [], anchor: move.successor };
   const leaves = evidence.members.flatMap(({ name, files }) =>
     [files['server-cert'], files['peer-cert']].flatMap((file) => readCertificates(file, name).slice(0, 1)),

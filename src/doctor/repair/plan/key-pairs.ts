@@ -69,9 +69,9 @@ function findPairOnHost(change: MemberChange, port: Port, context: Context): voi
   const [certificate, key] = [files[roles.certificate], files[roles.key]];
   if (isPair(certificate, key)) return;
   change.faults.add('file');
-  // With half a pair, etcd runs only until it has joined its cluster. `isCutOff`: the member cannot reach its peers
-  // until it is started again.
-  if ((certificate === undefined) !== (key === undefined)) change.isCutOff = true;
+  // With half a pair, etcd runs only until it has joined its cluster. `isCutOffFromPeers`: the member cannot reach its
+  // peers until it is started again.
+  if ((certificate === undefined) !== (key === undefined)) change.isCutOffFromPeers = true;
 
   const hostFiles = listHostFiles(member);
   // Every [certificate, key] combination on the host that belongs together. A key is `unread` if its host has no
@@ -135,7 +135,7 @@ function planPair(change: MemberChange, ports: Port[], context: Context): void {
 
   // The certificate itself is sound. Its file must also begin with it, and have all of its intermediate CAs.
   const isComplete = inFile[0] === leaf && chain.every((each) => inFile.includes(each));
-  for (const port of ports) change.presents[port] = isComplete ? inFile : [leaf, ...chain];
+  for (const port of ports) change.presentedChainByPort[port] = isComplete ? inFile : [leaf, ...chain];
   if (isComplete) return;
   change.faults.add(inFile[0] === leaf ? 'trust' : 'file');
   const path = install(change, { ports, certificates: [leaf, ...chain] }, context);
@@ -180,12 +180,12 @@ function reissue(
     issuance.keyPath = chooseNewFile(member, `${name}-key`, context).path;
   }
   const { signer, chain } = issuance;
-  const isDeferred = !isNewKey && mustWaitForTrust(change, { ports, leaf, signer }, context);
-  const path = install(change, { ports, issuance, certificates: chain, isDeferred }, context);
-  change.awaitsCertificate ||= isDeferred;
-  // `presents` is the chain that each port shows afterwards. The new certificate does not exist yet, so its signer is
-  // first.
-  for (const each of ports) change.presents[each] = [signer, ...chain];
+  const waitsForCaTrust = !isNewKey && mustWaitForTrust(change, { ports, leaf, signer }, context);
+  const path = install(change, { ports, issuance, certificates: chain, waitsForCaTrust }, context);
+  change.awaitsCertificate ||= waitsForCaTrust;
+  // `presentedChainByPort` is the chain that each port shows afterwards. The new certificate does not exist yet, so its
+  // signer is first.
+  for (const each of ports) change.presentedChainByPort[each] = [signer, ...chain];
   for (const fault of faults) change.faults.add(fault);
 
   if (replacesKey) change.summary.push({ text: t`Replace the key ${key.path}.` });
@@ -266,7 +266,7 @@ const changesCa = (issuance: Issuance | undefined, { evidence }: Context): boole
  */
 function install(
   change: MemberChange,
-  { ports, ...content }: { ports: Port[] } & Pick<Installation, 'issuance' | 'certificates' | 'isDeferred'>,
+  { ports, ...content }: { ports: Port[] } & Pick<Installation, 'issuance' | 'certificates' | 'waitsForCaTrust'>,
   context: Context,
 ): string {
   const { member, files } = change;
@@ -284,7 +284,7 @@ function install(
     !isKeyMoving &&
     !(isForeignFile(member, old) && changesCa(content.issuance, context)) &&
     canReplaceCertificate(change, old, roles);
-  if (content.isDeferred && !isReplaced)
+  if (content.waitsForCaTrust && !isReplaced)
     throw new NoStepsError(t`A new CA needs a new certificate in ${old?.path ?? ''}, which cannot be replaced safely.`);
   const target = isReplaced ? old : chooseNewFile(member, certificate, context);
   for (const role of roles) assignFile(change, role, target);

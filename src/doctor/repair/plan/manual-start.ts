@@ -26,7 +26,9 @@ import type { Step } from './task.ts';
 export const leavesStarts = (changes: readonly MemberChange[], restarted: readonly MemberChange[]): boolean =>
   restarted.length > 0 &&
   restarted.every(({ member }) => member.manualStart !== undefined) &&
-  changes.every(({ registration, installations }) => !registration && installations.every((each) => !each.isDeferred));
+  changes.every(
+    ({ registration, installations }) => !registration && installations.every((each) => !each.waitsForCaTrust),
+  );
 
 export function listManualSteps(
   restarted: readonly MemberChange[],

@@ -33,7 +33,7 @@ export function planMisplacedPair(change: MemberChange, ports: readonly Port[], 
   if (completeChain(leaf, requirements, chain) === undefined) return false;
   if (isRevokedKey(context.evidence, leaf.info.publicKey)) return false;
 
-  for (const port of ports) change.presents[port] = chain;
+  for (const port of ports) change.presentedChainByPort[port] = chain;
   for (const { from, to } of copies) {
     if (change.created.includes(to)) continue;
     // These digits go into the command as they are, where they are read as octal.

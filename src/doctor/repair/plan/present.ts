@@ -16,7 +16,8 @@ const listensWithTls = (member: MemberEvidence, port: Port): boolean =>
 
 /**
  * The result has only what works today: valid CAs from a file that etcd can load, and a valid certificate with its key.
- * `ports` are those with TLS. A port's `trusts` is absent without a CA file, and empty if that has no usable CA.
+ * `ports` are those with TLS. A port's `trustedCasByPort` is absent without a CA file, and empty if that has no usable
+ * CA.
  */
 export function describePresent(member: MemberEvidence, { now }: Cluster): MemberChange {
   const { name, files } = member;
@@ -27,12 +28,14 @@ export function describePresent(member: MemberEvidence, { now }: Cluster): Membe
   for (const port of present.ports) {
     const [ca, certificate, key] = (['ca', 'certificate', 'key'] as const).map((part) => files[ROLES[port][part]]);
     if (ca !== undefined)
-      present.trusts[port] = isLoadable(ca) ? readCertificates(ca, name).filter((each) => isValid(each, now)) : [];
+      present.trustedCasByPort[port] = isLoadable(ca)
+        ? readCertificates(ca, name).filter((each) => isValid(each, now))
+        : [];
     const chain = readCertificates(certificate, name);
     const [leaf] = chain;
     // A key that was not read is assumed to match.
     const isPair = key?.key?.unread || leaf?.info.publicKey === key?.key?.publicKey;
-    if (leaf !== undefined && isPair && isValid(leaf, now)) present.presents[port] = chain;
+    if (leaf !== undefined && isPair && isValid(leaf, now)) present.presentedChainByPort[port] = chain;
   }
   return present;
 }
@@ -61,26 +64,36 @@ const isUsable = ({ exists, blockedBy }: FileEvidence): boolean => exists && blo
 export function findRejoinDeadline(changes: readonly MemberChange[], cluster: Cluster): number | undefined {
   const { now } = cluster;
   const members = changes.map(({ member }) => describePresent(member, cluster));
-  const canStart = ({ member, ports, presents, trusts }: MemberChange): boolean =>
+  const canStart = ({ member, ports, presentedChainByPort, trustedCasByPort }: MemberChange): boolean =>
     member.process !== undefined &&
     Object.values(member.files).every(isUsable) &&
-    ports.every((port) => presents[port] !== undefined && trusts[port]?.length !== 0);
+    ports.every((port) => presentedChainByPort[port] !== undefined && trustedCasByPort[port]?.length !== 0);
   const canReach = (from: MemberChange, to: MemberChange): boolean =>
     getPeerUrls(from.member, to.member).every(({ scheme, host: name }) => {
       if (scheme === 'http') return !to.ports.includes('peer');
-      const isServerAccepted = isAccepted(to.presents.peer, from.trusts.peer, { purpose: 'server', name, now });
-      return isServerAccepted && isAccepted(from.presents.peer, to.trusts.peer, { purpose: 'client', now });
+      const isServerAccepted = isAccepted(to.presentedChainByPort.peer, from.trustedCasByPort.peer, {
+        purpose: 'server',
+        name,
+        now,
+      });
+      return (
+        isServerAccepted &&
+        isAccepted(from.presentedChainByPort.peer, to.trustedCasByPort.peer, { purpose: 'client', now })
+      );
     });
-  const hasPeerFault = ({ isCutOff, registration, installations }: MemberChange): boolean =>
+  const hasPeerFault = ({ isCutOffFromPeers, registration, installations }: MemberChange): boolean =>
     // The member cannot reach its peers until it is started or restarted.
-    isCutOff ||
+    isCutOffFromPeers ||
     // The member's address has changed.
     registration?.isToHttps === false ||
     // The repair replaces a peer file right away. A deferred one only follows once all members trust a new CA.
-    installations.some(({ ports, isDeferred }) => ports?.includes('peer') && !isDeferred);
+    installations.some(({ ports, waitsForCaTrust }) => ports?.includes('peer') && !waitsForCaTrust);
   if (changes.some(hasPeerFault) || !members.every(canStart)) return undefined;
   if (!members.every((from) => members.every((to) => from === to || canReach(from, to)))) return undefined;
-  const certificates = members.flatMap(({ presents, trusts }) => [...(presents.peer ?? []), ...(trusts.peer ?? [])]);
+  const certificates = members.flatMap(({ presentedChainByPort, trustedCasByPort }) => [
+    ...(presentedChainByPort.peer ?? []),
+    ...(trustedCasByPort.peer ?? []),
+  ]);
   // Without peer TLS, nothing expires.
   return Math.min(Number.MAX_SAFE_INTEGER, ...certificates.map(({ info }) => info.notAfter));
 }

@@ -95,9 +95,9 @@ export function provideCa(change: Change, fix: ClientFix, context: Context): Des
   const { evidence, changes, authorities, move: caMove } = context;
   const { test } = fix;
   const presentCas = test.probes.flatMap((probe) => listServerCas(probe, context));
-  // A member may get a certificate from another CA in the same repair. `presents.client` is the chain that its client
-  // port presents afterwards. `caMove` is set if the cluster moves to another CA, the `successor`.
-  const futureCas = changes.flatMap(({ presents: { client: [first, ...rest] = [] } }) =>
+  // A member may get a certificate from another CA in the same repair. `presentedChainByPort.client` is the chain that
+  // its client port presents afterwards. `caMove` is set if the cluster moves to another CA, the `successor`.
+  const futureCas = changes.flatMap(({ presentedChainByPort: { client: [first, ...rest] = [] } }) =>
     [authorities.servers, caMove?.successor].flatMap((ca) => (ca && first && findChain(first, [ca], rest) ? ca : [])),
   );
   const neededCas = uniqueBy([...presentCas, ...futureCas], ({ info }) => info.fingerprint);
@@ -175,7 +175,9 @@ function listClientCas(probe: Probe, context: Context): StoredCertificate[] {
 
 function listRequirements(probe: Probe, context: Context): Requirements | undefined {
   // For each member, the CAs that its client port trusts after the repair. A certificate has to satisfy every member.
-  const memberCas = context.changes.flatMap(({ trusts }) => (trusts.client?.length ? [trusts.client] : []));
+  const memberCas = context.changes.flatMap(({ trustedCasByPort }) =>
+    trustedCasByPort.client?.length ? [trustedCasByPort.client] : [],
+  );
   const verifiers = memberCas.length > 0 ? memberCas : [listClientCas(probe, context)];
   const authority = memberCas.length > 0 ? context.authorities.clients : verifiers[0]?.[0];
   return authority && { names: [], usefulNames: [], usages: ['clientAuth'], verifiers, authority };

@@ -26,8 +26,11 @@ export function markRefusingMembers(changes: readonly MemberChange[], cluster: C
 }
 
 /** Whether the member gets a peer certificate from the successor CA right away, before the others trust that CA. */
-function getsNewCertificateAtOnce({ presents, awaitsCertificate }: MemberChange, { move }: Cluster): boolean {
-  const [first] = presents.peer ?? [];
+function getsNewCertificateAtOnce(
+  { presentedChainByPort, awaitsCertificate }: MemberChange,
+  { move }: Cluster,
+): boolean {
+  const [first] = presentedChainByPort.peer ?? [];
   if (move === undefined || first === undefined || awaitsCertificate) return false;
   return isSameCa(first, move.successor) || isIssuedBy(first, move.successor);
 }

@@ -2,8 +2,9 @@
  * Builds the curl and etcdctl commands with which a repair talks to a member: health checks, state, snapshots and
  * member updates. It uses whichever tool and client certificate the host has, or else this computer's.
  *
- * A `MemberChange` describes the member after the repair: `ports` are those that use TLS, `trusts` has the CAs of each
- * port, and `presents` its chain. So `presents.client` is the server certificate's chain on the client port.
+ * A `MemberChange` describes the member after the repair: `ports` are those that use TLS, `trustedCasByPort` has the
+ * CAs of each port, and `presentedChainByPort` its chain. So `presentedChainByPort.client` is the server certificate's
+ * chain on the client port.
  */
 
 import { t } from '../../../base/language.ts';
@@ -90,12 +91,12 @@ function listClients(change: MemberChange, cluster: Cluster): Client[] {
  * The URL for curl. With --listen-client-http-urls, the client port serves only gRPC.
  * @returns undefined if curl has no URL that it can verify
  */
-function chooseHttpUrl({ member, presents }: MemberChange, url: string): string | undefined {
+function chooseHttpUrl({ member, presentedChainByPort }: MemberChange, url: string): string | undefined {
   const httpUrls = getSettingUrls(member, 'listen-client-http-urls');
   if (httpUrls.length === 0) return url;
   // In a container with its own network, these are not the host's addresses.
   if (member.container?.network) return undefined;
-  const [leaf] = presents.client ?? [];
+  const [leaf] = presentedChainByPort.client ?? [];
   const clientHost = parseUrl(url)?.host ?? '';
   const httpUrl = httpUrls
     .map((each) => (isWildcardAddress(each.host) ? { ...each, host: clientHost } : each))
@@ -110,8 +111,8 @@ function formatCurlRoute({ member }: MemberChange, url: string): string {
 }
 
 /** A URL that the member's certificate is valid for. The URL that the user dials may have a name that the certificate lacks. */
-function chooseUrl({ member, presents }: MemberChange, dialed: string): string {
-  const [first] = presents.client ?? [];
+function chooseUrl({ member, presentedChainByPort }: MemberChange, dialed: string): string {
+  const [first] = presentedChainByPort.client ?? [];
   const fits = (url: string) => first && isValidForHost(first.info, parseUrl(url)?.host ?? '');
   // A CA comes first if the certificate has yet to be issued. It will then include the dialed name.
   if (first === undefined || first.info.isCa || fits(dialed)) return dialed;
@@ -143,7 +144,7 @@ export function findHostFiles(
   { evidence, now }: Cluster,
   isForUser: boolean,
 ): [ca: FileEvidence, certificate?: FileEvidence | undefined, key?: FileEvidence | undefined] | undefined {
-  const { member, files, trusts, presents, ports, installations } = change;
+  const { member, files, trustedCasByPort, presentedChainByPort, ports, installations } = change;
   const isInstalled = (file: FileEvidence | undefined) =>
     installations.some(({ target }) => target.path === file?.path);
   // `held` is the list of certificates in a file.
@@ -152,22 +153,22 @@ export function findHostFiles(
     .map((file) => ({ file, held: readCertificates(file, member.name) }))
     .filter(({ held }) => held.every((each) => isValid(each, now)) && !isRevokedKey(evidence, held[0]?.info.publicKey));
 
-  const [server, ...intermediates] = presents.client ?? [];
+  const [server, ...intermediates] = presentedChainByPort.client ?? [];
   const caFiles = [
-    ...ports.map((port) => ({ file: files[ROLES[port].ca], held: trusts[port] ?? [] })),
+    ...ports.map((port) => ({ file: files[ROLES[port].ca], held: trustedCasByPort[port] ?? [] })),
     ...unchangedFiles,
   ];
   const ca = caFiles.find(({ held }) => server && held[0]?.info.isCa && findChain(server, held, intermediates))?.file;
   if (ca === undefined) return undefined;
   // Without a client CA, etcd asks for no client certificate.
-  if (trusts.client === undefined) return [ca];
+  if (trustedCasByPort.client === undefined) return [ca];
 
   const findKey = (publicKey = '') => listHostFiles(member).find(({ key }) => key?.publicKey === publicKey);
   const pairs = [
     ...ports.map((port) => ({
       file: files[ROLES[port].certificate],
       key: files[ROLES[port].key],
-      held: presents[port] ?? [],
+      held: presentedChainByPort[port] ?? [],
     })),
     ...unchangedFiles
       .filter(({ held }) => !held[0]?.info.isCa)
@@ -182,7 +183,7 @@ export function findHostFiles(
     // For a certificate that has yet to be issued, `first` is its signer, whose names say nothing about it.
     if (!issued && allowedNames.length > 0 && !allowedNames.some((name) => isValidForHost(first.info, name)))
       return false;
-    return findChain(first, trusts.client ?? [], rest) !== undefined;
+    return findChain(first, trustedCasByPort.client ?? [], rest) !== undefined;
   });
   return acceptedPair && [ca, acceptedPair.file, acceptedPair.key];
 }
@@ -251,7 +252,7 @@ function findMetricsClient({ member }: MemberChange): Client | undefined {
 
 /** A command for the member's host that succeeds if the member is healthy. */
 export function formatHostCheck(change: MemberChange, cluster: Cluster): string | undefined {
-  const [leaf] = change.presents.client ?? [];
+  const [leaf] = change.presentedChainByPort.client ?? [];
   const host = parseUrl(chooseUrl(change, change.member.clientUrl ?? ''))?.host ?? '';
   // An undo brings back a certificate that may lack the member's address, which says nothing about its health. In
   // that case, `awaitsCertificate` makes the command skip verification.

@@ -2,7 +2,7 @@
  * Lists what a member's certificate has to meet (names, usages, a trusted issuer), and where the present one falls
  * short.
  *
- * A "move" replaces CAs whose keys are lost with a successor. `isMoving` is true for the CAs on both sides of it.
+ * A "move" replaces CAs whose keys are lost with a successor. `isPartOfCaMove` is true for the CAs on both sides of it.
  */
 
 import { unique } from '../../../base/unique.ts';
@@ -21,7 +21,7 @@ import {
   parseUrl,
 } from '../../queries.ts';
 import type { Authorities } from './authority.ts';
-import { isMoving } from './ca-move.ts';
+import { isPartOfCaMove } from './ca-move.ts';
 import { findChain, isSameCa, isValid, listCas, readCertificates, type StoredCertificate } from './certificates.ts';
 import { type Cluster, type Fault, hasFinding, type MemberChange, type Port, ROLES } from './change.ts';
 import type { RepairEvidence } from './failing.ts';
@@ -76,7 +76,7 @@ function listIssuingCas(
   authority: StoredCertificate | undefined,
   context: Context,
 ): StoredCertificate[] {
-  if (authority === undefined || isMoving(context, authority)) return [];
+  if (authority === undefined || isPartOfCaMove(context, authority)) return [];
   const leaves = ports.flatMap((port) => readCertificates(files[ROLES[port].certificate], member.name).slice(0, 1));
   return [authority, ...leaves.flatMap((leaf) => findChain(leaf, [authority], listCas(context.evidence)) ?? [])];
 }
@@ -95,7 +95,7 @@ function listServerRequirements({ member }: MemberChange, context: Context): Req
   // Without a CA file of a client, clients are assumed to trust the CAs that fit most members.
   const trustedNow = evidence.client?.ca ? testedClientCas : listCommonServerCas(evidence);
   const trustedNowOrExpected = [...listServerCas(testedClientCas, context), ...trustedNow];
-  const isExpiredWithoutKey = (ca: StoredCertificate) => isMoving(context, ca) && !isValid(ca, context.now);
+  const isExpiredWithoutKey = (ca: StoredCertificate) => isPartOfCaMove(context, ca) && !isValid(ca, context.now);
   return {
     names: [...getClientUrls(evidence, member).map(({ host }) => host), ...dialedNames],
     usefulNames: urls.map(({ host }) => host),
@@ -122,7 +122,7 @@ function listClientComplaints({ files }: MemberEvidence, { failing }: RepairEvid
 function listServerCas(clientCas: readonly StoredCertificate[], context: Context): StoredCertificate[] {
   const { move, authorities } = context;
   if (authorities.servers === undefined) return [];
-  if (move === undefined || !isMoving(context, authorities.servers)) return [authorities.servers];
+  if (move === undefined || !isPartOfCaMove(context, authorities.servers)) return [authorities.servers];
   const hasMoved = clientCas.some((each) => isSameCa(each, move.successor));
   return hasMoved ? [move.successor] : [authorities.servers, move.successor];
 }
@@ -132,7 +132,7 @@ function listPeerRequirements(change: MemberChange, context: Context): Requireme
   // `registration` is the repair's change to the member list, if it makes one.
   const { member, files: filesAfterRepair, registration } = change;
   const others = changes.filter((each) => each.member !== member);
-  const verifiers = others.flatMap(({ trusts }) => (trusts.peer ? [trusts.peer] : []));
+  const verifiers = others.flatMap(({ trustedCasByPort }) => (trustedCasByPort.peer ? [trustedCasByPort.peer] : []));
   const dialedNames = others.flatMap((other) => getPeerUrls(other.member, member)).map(({ host }) => host);
   // Peers also check the connection's source address against the certificate. The sources that they reject now
   // count only if the repair keeps this certificate file.

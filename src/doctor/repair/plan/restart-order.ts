@@ -47,15 +47,16 @@ export const listVoters = (changes: readonly MemberChange[], { evidence }: Clust
   changes.filter(({ member }) => isLearner(evidence, member) !== true);
 
 /**
- * Whether the member is outside the cluster until its restart. `isCutOff` is inferred from its faults, so a healthy
- * answer overrules it.
+ * Whether the member is outside the cluster until its restart. `isCutOffFromPeers` is inferred from its faults, so a
+ * healthy answer overrules it.
  */
-export const isOut = ({ member, isCutOff }: MemberChange): boolean => isCutOff && member.sample?.healthy !== true;
+export const isOutsideCluster = ({ member, isCutOffFromPeers }: MemberChange): boolean =>
+  isCutOffFromPeers && member.sample?.healthy !== true;
 
 /** 0: stopped. 1: cut off from its peers. 2: running, but not known to be healthy. 3: healthy. */
 export function rankHealth(change: MemberChange): number {
   if (change.member.process === undefined) return 0;
-  if (isOut(change)) return 1;
+  if (isOutsideCluster(change)) return 1;
   return change.member.sample?.healthy === true ? 3 : 2;
 }
 
@@ -100,4 +101,4 @@ export const mayRestartEarly = (changes: readonly MemberChange[]): boolean =>
 
 /** Whether the cluster has a quorum now. If that is unknown, it is assumed while fewer than half of the members are out. */
 export const mayHaveQuorum = (changes: readonly MemberChange[], { evidence }: Cluster): boolean =>
-  evaluateQuorum(evidence).hasQuorum ?? changes.filter(isOut).length < changes.length / 2;
+  evaluateQuorum(evidence).hasQuorum ?? changes.filter(isOutsideCluster).length < changes.length / 2;

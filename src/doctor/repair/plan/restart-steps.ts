@@ -12,7 +12,7 @@ import { editSettings, type SettingEdits } from './edit-settings.ts';
 import type { FileSteps } from './file-steps.ts';
 import type { HostRecord } from './host-record.ts';
 import { updatePeerUrls, waitUntilHealthy } from './requests.ts';
-import { compareTurns, isOut, isSplit, listVoters, mayHaveQuorum, rankHealth } from './restart-order.ts';
+import { compareTurns, isOutsideCluster, isSplit, listVoters, mayHaveQuorum, rankHealth } from './restart-order.ts';
 import { withScheme } from './schemes.ts';
 import { canRestart, checkReadable, checkRunning, listRestartCommands, listStartCommands } from './service-commands.ts';
 import { asRoot, toWord } from './shell.ts';
@@ -82,8 +82,8 @@ class Rollout {
       this.steps.push(...this.#files.install('restart', change));
       this.#restart(change, editSettings(member, settings), {
         checks: mayServe ? this.#checkOthers(change) : [],
-        // `isOut`: the member is cut off from its peers until its restart.
-        hasServed: mayServe && !isOut(change) && hasQuorum !== false,
+        // `isOutsideCluster`: the member is cut off from its peers until its restart.
+        hasServed: mayServe && !isOutsideCluster(change) && hasQuorum !== false,
       });
     }
   }
@@ -95,7 +95,7 @@ class Rollout {
     this.confirm(() => true);
     this.steps.push(...steps);
     for (const change of this.#changes) {
-      if (!change.installations.some(({ isDeferred }) => isDeferred)) continue;
+      if (!change.installations.some(({ waitsForCaTrust }) => waitsForCaTrust)) continue;
       // From here on, health checks verify the member's certificate again.
       change.awaitsCertificate = false;
       this.#unconfirmed.add(change);
@@ -154,11 +154,11 @@ class Rollout {
     const unrepaired = this.#voters.filter(isPendingOrStopped);
     const voterCount = this.#voters.length;
     // A member that refuses the repaired peers is of no more use to their quorum than one that is out.
-    const isUnavailable = (change: MemberChange): boolean => change.refusesPeers === true || isOut(change);
+    const isUnavailable = (change: MemberChange): boolean => change.refusesPeers === true || isOutsideCluster(change);
     if (unrepaired.some(({ refusesPeers }) => refusesPeers))
       return unrepaired.filter(isUnavailable).length < voterCount / 2;
     if (evaluateQuorum(this.#cluster.evidence).hasQuorum) return true;
-    return unrepaired.filter(isOut).length < voterCount / 2;
+    return unrepaired.filter(isOutsideCluster).length < voterCount / 2;
   }
 
   /**
@@ -212,7 +212,7 @@ class Rollout {
   #restart(change: MemberChange, edits: SettingEdits, { checks, hasServed, update }: RestartOptions): void {
     const { member } = change;
     const host = member.name;
-    const canBecomeHealthy = this.#canFormQuorum() && !(isOut(change) && this.#mayBeRefused(change));
+    const canBecomeHealthy = this.#canFormQuorum() && !(isOutsideCluster(change) && this.#mayBeRefused(change));
     const record = this.#getRecord(change);
     // `before` checks the host's state and saves the files that the edits replace. `after` records their result.
     const { before, after, putBack: restore, undo } = record.guard({ replaced: edits.paths });

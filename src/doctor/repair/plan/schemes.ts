@@ -120,7 +120,7 @@ export function planSchemes(change: MemberChange, cluster: Cluster): void {
   if (!listensWith(member, 'peer', dialedScheme)) {
     settings.set('listen-peer-urls', withScheme(member, 'listen-peer-urls', dialedScheme));
     faults.add('scheme');
-    change.isCutOff = true;
+    change.isCutOffFromPeers = true;
   }
   if (dialedScheme === 'https') return;
   faults.add('scheme');

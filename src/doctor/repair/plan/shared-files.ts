@@ -31,10 +31,10 @@ export const identifyFile = (member: MemberEvidence, path: string): string =>
  * combined. `issuance` is a certificate that is still to be signed, and `certificates` follow it in the file. A
  * deferred file is written only after all members trust the new CA.
  */
-const describeContent = ({ issuance, certificates, isDeferred = false }: Installation): string =>
+const describeContent = ({ issuance, certificates, waitsForCaTrust = false }: Installation): string =>
   [
     issuance?.keyPath,
-    isDeferred,
+    waitsForCaTrust,
     ...[issuance?.signer ?? [], certificates].flat().map(({ info }) => info.fingerprint),
   ].join();
 

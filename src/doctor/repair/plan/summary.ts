@@ -111,8 +111,11 @@ function listOutages(changes: readonly MemberChange[], steps: readonly Step[], c
 }
 
 /**
- * Whether a member will present a certificate from the successor CA to its clients. `presents.client` is the client
- * port's chain after the repair. It leaves out a certificate that has yet to be issued, so its signer comes first.
+ * Whether a member will present a certificate from the successor CA to its clients. `presentedChainByPort.client` is
+ * the client port's chain after the repair. It leaves out a certificate that has yet to be issued, so its signer comes
+ * first.
  */
 export const changesServerCa = (members: readonly MemberChange[], { move: caMove }: Cluster): boolean =>
-  members.some(({ presents: { client: [first] = [] } }) => first && caMove && isSameCa(first, caMove.successor));
+  members.some(
+    ({ presentedChainByPort: { client: [first] = [] } }) => first && caMove && isSameCa(first, caMove.successor),
+  );

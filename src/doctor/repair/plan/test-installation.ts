@@ -36,7 +36,7 @@ export function testInstallation(
 
   // A member that still needs a restart is not asked, because its files fit together only afterward. A deferred
   // file is installed once all members trust the new CA, so the restart is over by then.
-  const isInEffect = (!hasNewCa && settings.size === 0) || installations.some(({ isDeferred }) => isDeferred);
+  const isInEffect = (!hasNewCa && settings.size === 0) || installations.some(({ waitsForCaTrust }) => waitsForCaTrust);
   const isAffected = changedPorts.length > 0 || (member.process !== undefined && opened.length > 0);
   const clientCheck = isAffected && isInEffect ? askAsClient(change, cluster) : undefined;
   if (clientCheck === undefined) return { before: [], after };

@@ -20,14 +20,14 @@ export interface RotateCommands {
    * The command without the flags that describe the new CA: for a retry with another CA, and for later runs, which find the new
    * CA in the profile.
    */
-  withoutCa: string;
+  withoutCaFlags: string;
 }
 
 export function formatCommands(name: string, { loss, isLost, allPhases, caFlags = {} }: RotateFlags): RotateCommands {
-  const withoutCa = formatOwnCommand(['certs', 'rotate-ca', name], {
+  const withoutCaFlags = formatOwnCommand(['certs', 'rotate-ca', name], {
     '--stolen': loss === 'stolen',
     '--lost': loss === 'lost' || isLost,
     '--all-phases': allPhases,
   });
-  return { given: formatRetry(withoutCa, caFlags), withoutCa };
+  return { given: formatRetry(withoutCaFlags, caFlags), withoutCaFlags };
 }

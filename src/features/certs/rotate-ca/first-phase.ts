@@ -179,7 +179,7 @@ async function inspectExternalCa({
       why: t`It is set in the profile (ca), and the members trust it.`,
       next: [
         t`To switch to another CA, set it in the profile or let the wizard create one:`,
-        formatRetry(commands.withoutCa, { '--to': 'self-signed' }),
+        formatRetry(commands.withoutCaFlags, { '--to': 'self-signed' }),
       ],
     });
   const client = findClient(profile);

@@ -49,7 +49,7 @@ export const createPhase = (
     // A gradual rotation needs every member, because one that misses a phase would be locked out.
     allowed: step.rotation.atOnce ? { skipsAbsent: true } : {},
     // The rotation records its own progress, so it needs no entry among the unfinished runs.
-    hasOwnRecord: true,
+    skipsJournal: true,
     isGradual: true,
     headline,
     unchangedHeadline: headline,

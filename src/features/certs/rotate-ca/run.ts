@@ -73,7 +73,7 @@ export async function rotate(
   const { goesOn = true, allPhases, loss, advice = [] } = options;
   const isStolen = loss === 'stolen';
   // Later runs find the new CA in the profile, so this command lacks the flags that describe it.
-  const command = formatCommands(name, options).withoutCa;
+  const command = formatCommands(name, options).withoutCaFlags;
   let lastResult: RunEnd | undefined;
   for (;;) {
     const request = await preparePhase(io, name, options, { ...run, access: options });
@@ -139,11 +139,10 @@ export async function preparePhase(
   const currentRotation = await state.cas.rotation();
   const commands = formatCommands(name, options);
   const isStolen = loss === 'stolen';
-  // `commands.given` has all of the user's flags; `commands.withoutCa` lacks those that describe the new CA.
   const createOperation = (step: RotationStep): Operation =>
     createPhase(step, commands.given, {
-      afterSigning: commands.withoutCa,
-      ...(isStolen && { plan: { check: warnOfWaiting(commands.withoutCa) } }),
+      afterSigning: commands.withoutCaFlags,
+      ...(isStolen && { plan: { check: warnOfWaiting(commands.withoutCaFlags) } }),
       distrustsClients: isStolen,
       waitsForClients: !isStolen && !allPhases && !step.rotation.atOnce,
     });
@@ -181,7 +180,7 @@ export async function preparePhase(
     }),
   ).catch((thrown: unknown) => {
     const isCausedByCa = dependsOnOutsideCa(profile) && !['state', 'interrupted'].includes(getErrorCode(thrown));
-    throw isStolen && isCausedByCa ? withSelfSigned(thrown, commands.withoutCa) : thrown;
+    throw isStolen && isCausedByCa ? withSelfSigned(thrown, commands.withoutCaFlags) : thrown;
   });
   // `before` is the record of the abandoned rotation, which this one replaces.
   const step = currentRotation ? { ...firstStep, before: currentRotation } : firstStep;

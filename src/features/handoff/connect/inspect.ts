@@ -45,7 +45,7 @@ export interface Inspection extends ProgramHost {
   /** An installed file names the endpoints. */
   hasSettings: boolean;
   /** The user has removed a copy of `--install`, or put another client's certificate in its place. */
-  isGone: boolean;
+  wasRemovedByUser: boolean;
   /** An earlier release connected the program without its helper scripts, and this run does not add them. */
   lacksHelpers: boolean;
 }
@@ -113,8 +113,8 @@ export async function inspectCopy(
   const lacksHelpers = !needsHelpers && missingHelpers.length > 0 && missingHelpers.length === outdatedFiles.length;
   const files = lacksHelpers ? [] : outdatedFiles;
 
-  const isGone = !isConnected && isRemovedByUser(copy, installedPem, hadSettings);
-  const existingFiles = isGone ? [] : files.filter(({ path }) => exists(path));
+  const wasRemovedByUser = !isConnected && isRemovedByUser(copy, installedPem, hadSettings);
+  const existingFiles = wasRemovedByUser ? [] : files.filter(({ path }) => exists(path));
   // A disconnect may leave the settings in place, so the CA file has to be there as well.
   const wasConnected = hadSettings && (copy.client === undefined || exists(paths.ca));
   // The CA comes last, because an interrupted disconnect recognizes the files as this cluster's by it.
@@ -131,9 +131,9 @@ export async function inspectCopy(
     user,
     install: isConnected ? { files, folders } : { files: existingFiles },
     isNew: isConnected && (!wasConnected || isLeftover),
-    isGone,
+    wasRemovedByUser,
     lacksHelpers,
-    caFinding: isGone ? undefined : planned.caFinding,
+    caFinding: wasRemovedByUser ? undefined : planned.caFinding,
     hasSettings: isConnected || hadSettings,
     hasNewCa: gainsCa(facts.files[paths.ca]?.content, credentials?.caPem),
     hasNewSettings: hadSettings && files.some(({ path }) => path === settingsPath),

@@ -68,8 +68,9 @@ export const groupByProgram = (all: readonly Inspection[]) =>
   [...groupBy(all, ({ copy }) => copy.kind)].map(([kind, hosts]) => ({ kind, program: PROGRAMS[kind], hosts }));
 
 export function describeUpdates(all: readonly Inspection[]): PreflightFinding[] {
-  // `isGone`: the user has removed the copy, or put another client's certificate in its place.
-  const changed = all.filter(({ hasNewSettings, isNew, isGone }) => hasNewSettings && !isNew && !isGone);
+  const changed = all.filter(
+    ({ hasNewSettings, isNew, wasRemovedByUser }) => hasNewSettings && !isNew && !wasRemovedByUser,
+  );
   return flattenFindings(groupByProgram(changed).map(({ program, hosts }) => program.describeUpdate?.(hosts)));
 }
 

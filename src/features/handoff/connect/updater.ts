@@ -242,10 +242,9 @@ export class CopyUpdater implements ClientUpdater {
     const { profile, state } = this.#run;
     const [clusterRecords, cas] = await Promise.all([state.read(), listClientCas(state)]);
     const records: InstalledClient[] = [];
-    for (const { copy, user, hasSettings, isGone } of this.#inspections) {
+    for (const { copy, user, hasSettings, wasRemovedByUser } of this.#inspections) {
       const { kind, host, record } = copy;
-      // `isGone`: the user has removed the copy, or put another client's certificate in its place.
-      const pem = isGone ? undefined : findCurrentCertificate(copy, clusterRecords);
+      const pem = wasRemovedByUser ? undefined : findCurrentCertificate(copy, clusterRecords);
       const certificate = describeCertificate(pem);
       if (pem !== undefined && certificate?.fingerprint !== record?.certificate?.fingerprint) {
         // Only etcdctl's copies from `--install` record a user.
@@ -259,7 +258,7 @@ export class CopyUpdater implements ClientUpdater {
         certificate,
         cas,
         ...(hasSettings && { endpoints: listEndpoints(profile) }),
-        ...(isGone && { isGone }),
+        ...(wasRemovedByUser && { isGone: true }),
       });
     }
     await state.installedClients.save(records);

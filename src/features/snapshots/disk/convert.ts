@@ -167,8 +167,7 @@ async function installEtcd(
       },
     },
   };
-  // `hasOwnRecord` keeps this run out of the journal of unfinished operations.
-  const operation = { command, allowed, hasOwnRecord: true as const, plan: { arrange } };
+  const operation = { command, allowed, skipsJournal: true as const, plan: { arrange } };
   const request = { profile: loaded, profileName: reference, takeOver: options.takeOver ?? [], operation };
   const { watched, isCause: isCausedByCa } = watchCa(installRun);
   try {

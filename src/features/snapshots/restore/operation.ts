@@ -68,7 +68,7 @@ export const createRestore = (restore: RestoreRequest): Operation => ({
     takeOverCommand: restore.command,
   },
   // `saveRestore` tracks the progress, so the journal of unfinished operations gets no entry.
-  hasOwnRecord: true,
+  skipsJournal: true,
   // The client programs check the restore against their keys in the snapshot.
   restores: restore.programKeys,
   async open(state) {

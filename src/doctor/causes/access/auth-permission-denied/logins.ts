@@ -172,7 +172,7 @@ export const usesJwt = (lines: readonly LogLine[]): boolean => lines.some(({ raw
 /** An expired token. The client was logged in before, since a wrong user name or password has another message. */
 export const ENDED_LOGIN: Pattern = {
   match: /invalid auth token/i,
-  blames: 'nobody',
+  blames: 'unknown',
   when: ifText((lines) => !usesJwt(lines)),
   title: t`The client’s etcd token has expired, and the client does not log in again`,
   instructions: [
@@ -204,8 +204,8 @@ const ROOT_COMMAND = /\betcdctl\b.* (?:snapshot save|defrag|move-leader|(?:membe
 export const REFUSED_LOGINS: readonly Pattern[] = [
   {
     match: /authentication failed, invalid user ID or password|^auth: incorrect password/,
-    on: 'text',
-    blames: 'nobody',
+    searchIn: 'message-and-error',
+    blames: 'unknown',
     when: notInPod,
     title: t`The etcd user name or password is wrong`,
     instructions: [
@@ -219,8 +219,8 @@ export const REFUSED_LOGINS: readonly Pattern[] = [
   },
   {
     match: /(?:etcdserver|auth): permission denied/,
-    on: 'text',
-    blames: 'nobody',
+    searchIn: 'message-and-error',
+    blames: 'unknown',
     when: (line, _match, lines) => {
       const etcdctlCommands = lines.filter(
         ({ raw }) => /\betcdctl\b.* [a-z]/.test(raw) && !/permission denied/.test(raw),
@@ -237,15 +237,15 @@ export const REFUSED_LOGINS: readonly Pattern[] = [
   },
   {
     match: /(?:etcdserver|auth): permission denied/,
-    on: 'text',
-    blames: 'nobody',
+    searchIn: 'message-and-error',
+    blames: 'unknown',
     when: notInPod,
     title: t`The client has no etcd user, or none of its roles allows this request`,
   },
   {
     match: /etcdserver: user name is empty/,
-    on: 'text',
-    blames: 'nobody',
+    searchIn: 'message-and-error',
+    blames: 'unknown',
     when: notInPod,
     title: t`etcd requires a user, but the client does not log in`,
   },
@@ -254,8 +254,8 @@ export const REFUSED_LOGINS: readonly Pattern[] = [
 /** Each change of users or roles increments the auth revision, which requests carry. */
 export const CHANGED_USERS: Pattern = {
   match: /revision of auth store is old|request auth revision is less/,
-  on: 'text',
-  blames: 'nobody',
+  searchIn: 'message-and-error',
+  blames: 'unknown',
   title: t`Users or roles changed after the client logged in, so etcd rejects this request once`,
   instructions: [
     t`Have the client log in again and retry. The Go client does this automatically since 3.5 and in the last 3.4 releases; update older versions.`,

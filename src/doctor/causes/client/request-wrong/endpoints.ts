@@ -28,7 +28,7 @@ const isInOtherContainer = ({ program, raw }: LogLine, lines: readonly LogLine[]
   !raw.includes('etcdctl') &&
   detectManager(lines)?.kind === 'container';
 
-export const ENDPOINT_PATTERNS = withDefaults({ on: 'text', blames: 'nobody' }, [
+export const ENDPOINT_PATTERNS = withDefaults({ searchIn: 'message-and-error', blames: 'unknown' }, [
   {
     match: anyOf([
       'Peer URLs already exists',
@@ -113,7 +113,7 @@ export const ENDPOINT_PATTERNS = withDefaults({ on: 'text', blames: 'nobody' }, 
     values: {
       step: t`In a container, 127.0.0.1 is the container itself: point the client at etcd’s service or container name (http://etcd:2379) or its host’s address.`,
     },
-    on: 'line',
+    searchIn: 'line',
     title: t`The client connects to 127.0.0.1 in its own container, where etcd is not running`,
     when: (line, _match, lines) => isInOtherContainer(line, lines),
   },

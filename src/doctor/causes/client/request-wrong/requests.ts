@@ -22,7 +22,7 @@ const MISSES_CHANGES = anyCaseOf([
 const WAITS_FOREVER =
   /\b(?:hangs?|blocks?|stuck|waits?)\b.{0,40}\b(?:forever|indefinitely|infinitely|endless\w*)\b|\bnever returns?\b/i;
 
-export const REQUEST_PATTERNS = withDefaults({ on: 'text', blames: 'nobody' }, [
+export const REQUEST_PATTERNS = withDefaults({ searchIn: 'message-and-error', blames: 'unknown' }, [
   {
     match: /undefined: (?:resolver\.Build|balancer\.Pick|naming\.)|module declares its path as: go\.etcd\.io\//,
     values: {
@@ -143,7 +143,7 @@ export const REQUEST_PATTERNS = withDefaults({ on: 'text', blames: 'nobody' }, [
     values: {
       step: t`Set the client’s keepalive to 30 seconds (Go: DialKeepAliveTime), or lower --grpc-keepalive-min-time from 5 seconds on all members: etcd closes connections that ping more often.`,
     },
-    on: 'line',
+    searchIn: 'line',
     title: t`The client sends keepalives too often, so etcd closes the connection`,
     // Harmless by itself: the client reconnects.
     when: ifText((lines) => lines.some(({ raw }) => /transport is closing|code = Unavailable/.test(raw))),
@@ -200,7 +200,7 @@ export const REQUEST_PATTERNS = withDefaults({ on: 'text', blames: 'nobody' }, [
     values: {
       step: t`Use 127.0.0.1 instead of localhost: this client resolves the name to IPv6 (Node 17 and later), but etcd listens on IPv4.`,
     },
-    on: 'line',
+    searchIn: 'line',
     title: t`The client connects to localhost over IPv6, where etcd is not listening`,
     // The text must also name the IPv4 address without a refusal, as a sign that etcd listens there.
     when: ifText((lines) => lines.some(({ raw }) => /127\.0\.0\.1:2379\b(?!.{0,80}refused)/.test(raw))),
@@ -281,7 +281,7 @@ export const REQUEST_PATTERNS = withDefaults({ on: 'text', blames: 'nobody' }, [
       step: t`The service’s variable for the etcd address is empty: its file uses a different name or was not read. Compare the names in the unit ("systemctl cat") with those in the file.`,
     },
     title: t`The client was started without an etcd address`,
-    on: 'line',
+    searchIn: 'line',
     when: ({ isProse }) => isProse !== true,
   },
 ]);

@@ -29,8 +29,8 @@ function checkSyntax(source: Source, isYaml: boolean | undefined): Note[] {
 
 export function listNotes(connection: ConnectionSettings, config: ReadSettings): Note[] {
   const { source, section, rules } = connection;
-  // `knownOnly` marks a paste that was only searched for known programs. It gets no notes.
-  if (source.knownOnly) return [];
+  // `knownClientsOnly` marks a paste that was only searched for known programs. It gets no notes.
+  if (source.knownClientsOnly) return [];
   // `obstacle` says why the values cannot be checked. It is noted only if the addresses are set at run time.
   const { notes: readerNotes = [], obstacle, isDynamic: hasRunTimeAddresses, start } = section;
   const obstacleNotes = obstacle && hasRunTimeAddresses ? [unseen(start, obstacle)] : [];
@@ -38,7 +38,7 @@ export function listNotes(connection: ConnectionSettings, config: ReadSettings):
   const isUnit = readUnit(source) !== undefined && !isScript(source);
   const doubts = [...listDoubts(connection, config), ...checkSandbox(connection, config)];
   // Pasted text may be an excerpt, or damaged by copying, so its syntax is not held against it.
-  if (!source.isFile) return [...doubts, ...readerNotes.filter(({ kind }) => kind === 'unseen'), ...valueNotes];
+  if (!source.isVerbatimFile) return [...doubts, ...readerNotes.filter(({ kind }) => kind === 'unseen'), ...valueNotes];
 
   const isShell = isShellFile(source);
   const isYaml = /\.ya?ml$/.test(source.part.path ?? '') || (section.isYaml && !isShell && !readUnit(source));

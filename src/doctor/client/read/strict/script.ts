@@ -11,7 +11,7 @@ export const isScript = (source: Source): boolean =>
 
 /** Whether a shell's rules apply to the file. Commands are also found in YAML, source code and Windows scripts. */
 export const isShellFile = parseOnce((source): boolean => {
-  if (!source.isFile) return false;
+  if (!source.isVerbatimFile) return false;
   if (isScript(source)) return true;
   const text = getOwnText(source);
   // A file extension other than .env and .txt, or a path with a Windows drive letter.

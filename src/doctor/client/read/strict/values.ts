@@ -111,8 +111,8 @@ const SYSTEM_CAS = /\/(?:ca-certificates\.crt|ca-bundle\.\w+|ssl\/cert\.pem)$/;
  */
 function checkMounts({ source, section, rules }: ConnectionSettings, config: ReadSettings): Note[] {
   const { container } = section;
-  // `mount` is the function that adds mounts. It exists only if all of the container's mounts are known.
-  if (container?.mount === undefined) return [];
+  // `addMounts` is the function that adds mounts. It exists only if all of the container's mounts are known.
+  if (container?.addMounts === undefined) return [];
   const isCovered = (path: string) =>
     container.mounts.some(({ inside }) => inside && `${path}/`.startsWith(posix.join(inside, '/')));
   const outside = FILE_ROLES.flatMap((role) => {
@@ -125,7 +125,7 @@ function checkMounts({ source, section, rules }: ConnectionSettings, config: Rea
   const first = onHost[0] ?? (config.program.hasBareImage ? outside[0] : undefined);
   if (first?.field === undefined) return [];
   const folders = unique(onHost.map(({ path }) => posix.dirname(path)));
-  const splices = folders.length > 0 ? container.mount(folders) : undefined;
+  const splices = folders.length > 0 ? container.addMounts(folders) : undefined;
   const note = lost(first.field.start, t`No volume mounts ${first.path} into the container.`, splices);
   return [{ ...note, name: first.field.name, words: t`Mount its folder, or use a path that is mounted.` }];
 }
@@ -180,7 +180,7 @@ export function checkValues(connection: ConnectionSettings, config: ReadSettings
   );
   const formNotes = checkAddressForm(connection, config);
   // Pasted text may be an excerpt, or damaged by copying, so a slip in it is not reported as a fault.
-  if (!source.isFile) return [...listNotes.filter(({ kind }) => kind === 'unseen'), ...formNotes];
+  if (!source.isVerbatimFile) return [...listNotes.filter(({ kind }) => kind === 'unseen'), ...formNotes];
   return [
     ...checkSettingNames(connection, addressKeys),
     ...listNotes,
