@@ -329,7 +329,7 @@ export interface LogLine {
   isProse?: true;
   /** The line belongs to a configuration file, even if it contains words of errors. */
   isSetting?: true;
-  /** First occurrence as logged, with control characters escaped. */
+  /** First occurrence as logged, but trimmed (so without indentation), and with control characters escaped. */
   raw: string;
   /** Set if the text was pasted all in lower or upper case. `raw` then has the usual spelling. */
   letters?: 'small' | 'capital';

@@ -7,10 +7,10 @@ import { type Findings, warn } from '../../plan/finding.ts';
 import type { Salvage } from './salvage.ts';
 
 /** `survivor` is the member whose data was read. Warnings with `isLoss` are shown beside the confirmation. */
-export function describeLosses({ record, answering: possiblyRunning, findings }: Salvage): Findings {
-  const { gone, survivor, file, survivorRevision, logProblem } = record;
+export function describeLosses({ decisions, answering: possiblyRunning, findings }: Salvage): Findings {
+  const { gone, survivor, file, survivorRevision, logProblem } = decisions;
   const unreadReasons = [
-    ...(record.unread ?? []),
+    ...(decisions.unread ?? []),
     ...(possiblyRunning.length > 0 ? [t`etcd may be running on ${formatList(possiblyRunning)}.`] : []),
   ];
   return [

@@ -36,7 +36,7 @@ export interface Rebuild {
 export async function buildRebuild(rescue: Rescue, rebuild: Rebuild, converge: Converge): Promise<RestoreRun> {
   const { loaded, reference, options, run } = rescue;
   // The names of the hosts that take no part: they cannot be reached, or were left out with `--without`.
-  const { gone } = rebuild.salvage.record;
+  const { gone } = rebuild.salvage.decisions;
   if (gone.length > 0 && !loaded.stored)
     throw createOwnFileError(loaded, [t`Import it first, because a rescue removes hosts from the profile.`]);
   const { addressing, name } = loaded.profile;
@@ -89,11 +89,15 @@ function withoutCaHost(file: ProfileFile, gone: readonly string[]): ProfileFile 
 async function prepareRequest(rescue: Rescue, { salvage, interrupted }: Rebuild): Promise<RestoreRequest> {
   const { io, loaded, reference, options } = rescue;
   const { profile, file } = loaded;
-  const { record } = salvage;
+  const { decisions } = salvage;
   // salvage.ts has already checked that the data is this cluster's, so `otherCluster` skips the restore's own check.
-  const prepared = await prepareRestore(io, loaded, reference, { ...options, file: record.file, otherCluster: true });
+  const prepared = await prepareRestore(io, loaded, reference, {
+    ...options,
+    file: decisions.file,
+    otherCluster: true,
+  });
   const goneHosts = profile.hosts
-    .filter(({ name }) => record.gone.includes(name))
+    .filter(({ name }) => decisions.gone.includes(name))
     .map((host) => {
       const { name, address } = host;
       const entry = file.hosts.find((each) => each.name === name);
@@ -104,8 +108,8 @@ async function prepareRequest(rescue: Rescue, { salvage, interrupted }: Rebuild)
     ...(interrupted && { begunAt: interrupted.begunAt }),
     // A rescue that release 1.4.0 began has kept the old cluster's ID. A new token gives the cluster a new one.
     ...(interrupted?.startsOver && { token: createToken(profile) }),
-    command: formatCommand(rescue, record.gone),
-    rescue: record,
+    command: formatCommand(rescue, decisions.gone),
+    rescue: decisions,
     leftOut: goneHosts,
     formerSize: profile.hosts.length,
     // Skips the restore's demand that the user types the cluster's name before a serving cluster's data is replaced.

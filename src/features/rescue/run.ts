@@ -59,7 +59,7 @@ export async function planRescue(given: CommandIo, reference: string, options: R
     return await planRequest(io, await buildRebuild(rescue, { salvage, interrupted }, converge), options);
   } finally {
     // A snapshot that existed before this dry run, such as a backup, must stay.
-    if (salvage.isNewFile) await rm(salvage.record.file);
+    if (salvage.isNewFile) await rm(salvage.decisions.file);
   }
 }
 
@@ -96,7 +96,7 @@ async function withPresentLayout(loaded: LoadedProfile, state: ClusterState): Pr
 async function rescueCluster(rescue: Rescue, converge: Converge): Promise<RunEnd> {
   const interrupted = await findInterrupted(rescue);
   const salvage = await salvageData(rescue, interrupted);
-  const { gone, survivor, survivorRevision, file } = salvage.record;
+  const { gone, survivor, survivorRevision, file } = salvage.decisions;
   // The need for a rescue is checked again after the confirmation: hosts may have come back while the data was read, or while
   // the plan was on the screen.
   let refusal: unknown;

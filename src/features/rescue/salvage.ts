@@ -33,7 +33,7 @@ type Transports = ReadonlyMap<string, Transport>;
 
 export interface Salvage {
   /** The chosen snapshot and where it came from. It is saved, so that an interrupted rescue can continue. */
-  record: RescueRecord;
+  decisions: RescueRecord;
   /** Hosts that are left out, although their etcd may be running. */
   answering: string[];
   /** Warnings about backups that may be newer, but are not used. */
@@ -58,18 +58,22 @@ export async function salvageData(rescue: Rescue, interrupted: Interrupted | und
     const survey = await surveyHosts(rescue, transportsOrErrors, interrupted);
     const transports = pickOpen(transportsOrErrors);
     if (interrupted === undefined) return readSurvivors(rescue, survey, { transports, sources: transports });
-    // An interrupted rescue has saved a snapshot already. The survivors are read again if their data is still in place, because
-    // it may have become newer since. They are also read again if release 1.4.0 has replaced their data (`startsOver`).
-    const { survivors, startsOver } = interrupted;
-    // `changed` lists the hosts whose data that rescue has replaced or moved aside.
-    const isUntouched = survivors.every((name) => !survey.changed.includes(name));
-    const allHaveData = survivors.every((name) => survey.withData.includes(name));
-    if ((isUntouched || startsOver) && allHaveData) {
-      const sources = new Map([...transports].filter(([name]) => survivors.includes(name)));
-      return readSurvivors(rescue, { ...survey, withData: survivors }, { transports, sources });
-    }
-    return reuseSnapshot(rescue, survey, transports, interrupted);
+    if (!mayHaveNewerData(survey, interrupted)) return reuseSnapshot(rescue, survey, transports, interrupted);
+    const { survivors } = interrupted;
+    const sources = new Map([...transports].filter(([name]) => survivors.includes(name)));
+    return readSurvivors(rescue, { ...survey, withData: survivors }, { transports, sources });
   });
+}
+
+/** Whether the survivors can be read again, and may hold writes that the interrupted rescue's snapshot lacks. */
+function mayHaveNewerData({ withData, changed }: Survey, { survivors, startsOver }: Interrupted): boolean {
+  const allHaveData = survivors.every((name) => withData.includes(name));
+  if (!allHaveData) return false;
+  // Release 1.4.0 replaced the survivor's data with a copy of that same data, and may have started the member on it.
+  // Clients may have written to the copy since.
+  if (startsOver) return true;
+  const isOriginalDataInPlace = survivors.every((name) => !changed.includes(name));
+  return isOriginalDataInPlace;
 }
 
 /** Continues an interrupted rescue with the snapshot that it saved, unless a newer backup has turned up. */
@@ -77,15 +81,15 @@ async function reuseSnapshot(
   rescue: Rescue,
   { gone, answering }: Survey,
   transports: Transports,
-  { begunAt: _begunAt, startsOver: _startsOver, ...earlierRecord }: Interrupted,
+  { begunAt: _begunAt, startsOver: _startsOver, ...earlierDecisions }: Interrupted,
 ): Promise<Salvage> {
-  const content = await readSnapshotFile(earlierRecord.file);
+  const content = await readSnapshotFile(earlierDecisions.file);
   const { file, findings } = await findNewerBackup(rescue, transports, content);
   const newerBackup = file !== undefined && {
     file,
-    survivorRevision: earlierRecord.survivorRevision ?? content.revision,
+    survivorRevision: earlierDecisions.survivorRevision ?? content.revision,
   };
-  return { record: { ...earlierRecord, gone, ...newerBackup }, answering, findings, isNewFile: false };
+  return { decisions: { ...earlierDecisions, gone, ...newerBackup }, answering, findings, isNewFile: false };
 }
 
 /**
@@ -106,19 +110,19 @@ async function readSurvivors(
   const saved = await captureSnapshot(snapshotRun, sources, { folder, folderOption: 'XDG_STATE_HOME' });
   // `survivor` had the newest data. `unread` says why the data of other members could not be read.
   const { member: survivor, logProblem, unread } = saved;
-  const record = { gone, survivors: withData, survivor, unread };
+  const origin = { gone, survivors: withData, survivor, unread };
   try {
     await assertOwnData(rescue, saved, gone, sources);
     const { file: backup, findings } = await findNewerBackup(rescue, transports, saved);
     if (backup !== undefined) {
       const newerBackup = { file: backup, survivorRevision: saved.revision };
-      return { record: { ...record, ...newerBackup }, answering, findings, isNewFile: false };
+      return { decisions: { ...origin, ...newerBackup }, answering, findings, isNewFile: false };
     }
     // Named like a scheduled backup, so that the list of backups shows whose data it is.
     const file = join(folder, basename(saved.file).replace(profile.name, `${profile.name}-${survivor}`));
     await rename(saved.file, file);
     if (!options.dryRun) await recordSnapshot(snapshotRun, { ...saved, file });
-    return { record: { ...record, file, logProblem }, answering, findings, isNewFile: true };
+    return { decisions: { ...origin, file, logProblem }, answering, findings, isNewFile: true };
   } finally {
     // An unused snapshot is deleted, or it would be listed as the latest backup. A used one has been renamed by now.
     await rm(saved.file, { force: true });
@@ -126,10 +130,10 @@ async function readSurvivors(
 }
 
 /**
- * Whether another computer has restored the cluster since this profile was saved. A restore gives the members new IDs, which
- * follow from the cluster token in the hosts' record.
+ * For data that does not fit the saved profile: whether it fits the profile in the hosts' record instead. Member IDs follow
+ * from the cluster token, so another computer has then restored the cluster, or set it up again, with a new token.
  */
-async function isRestoredSince(
+async function isSavedProfileOutdated(
   { loaded, state, run }: Rescue,
   saved: SavedSnapshot,
   sources: Transports,
@@ -151,7 +155,7 @@ async function assertOwnData(
   const { loaded, reference, options, state } = rescue;
   const { name } = loaded.profile;
   if (options.otherCluster || !isOfOtherCluster(saved, loaded.profile, await state.read())) return;
-  if (await isRestoredSince(rescue, saved, sources))
+  if (await isSavedProfileOutdated(rescue, saved, sources))
     throw new WizardError('bad-input', t`${name} was restored or set up again after this profile was saved.`, {
       host: saved.member,
       next: [

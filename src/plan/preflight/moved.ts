@@ -40,18 +40,29 @@ export const checkMovedHosts: Check = (cluster) => {
   });
   if (occupiedHosts.length === 0) return [];
   const foundAddresses = Object.fromEntries(occupiedHosts.map(({ occupant, address }) => [occupant, address]));
-  const addresses = listNewAddresses(
-    [...occupiedHosts.map(({ name }) => name), ...listSilentHosts(cluster)],
-    foundAddresses,
-  );
-  const others = cluster.serves ? 'quorum' : 'no-quorum';
+  // A member has moved if another one answers at its address, and may have moved if nothing does.
+  const displacedHosts = [...occupiedHosts.map(({ name }) => name), ...listSilentHosts(cluster)];
+  // Those that were not found elsewhere get a placeholder, which the user fills in.
+  const addressesOrPlaceholders = listNewAddresses(displacedHosts, foundAddresses);
+  // The wizard does not log in to a host that presents another member's SSH key, so that host counts as unreachable.
+  // This finding is reported instead of the one from `checkConnections`, and keeps its id.
   const isFoundByHostKey = unreachable.some(({ answersAs }) => answersAs);
-  return stop(isFoundByHostKey ? 'unreachable' : 'name-changed', occupiedHosts, {
+  const findingId = isFoundByHostKey ? 'unreachable' : 'name-changed';
+  const restOfCluster = cluster.serves ? 'quorum' : 'no-quorum';
+  return stop(findingId, occupiedHosts, {
     what: occupiedHosts
       .map(({ name, address, occupant }) => t`The host at ${address} is ${occupant}, not ${name}.`)
       .join(' '),
     why: t`Hosts have swapped addresses, in the profile or on the network. The members’ data is intact.`,
-    remedy: [t`Update the members’ addresses; all data is kept:`, formatCorrectedMove(cluster, addresses)],
-    recovery: { problem: 'moved', hosts: Object.keys(addresses), others, addresses: foundAddresses },
+    remedy: [
+      t`Update the members’ addresses; all data is kept:`,
+      formatCorrectedMove(cluster, addressesOrPlaceholders),
+    ],
+    recovery: {
+      problem: 'moved',
+      hosts: Object.keys(addressesOrPlaceholders),
+      others: restOfCluster,
+      addresses: foundAddresses,
+    },
   });
 };

@@ -53,22 +53,23 @@ export interface ListedRecord extends Evidence {
   line?: number;
 }
 
-/**
- * Titles that may name the hypervisor or DHCP server of all hosts. They are ignored if every host has the same value.
- */
-const SHARED_TITLES = ['server', 'node', 'machine', 'host'];
+/** Titles that may name the hypervisor or DHCP server of all hosts, instead of the host itself. */
+const SERVER_TITLES = ['server', 'node', 'machine', 'host'];
+
+/** Titles to ignore: a name or an address that all hosts have, such as a group's `bind_address`, identifies none of them. */
+function listSharedTitles(records: readonly HostRecord[]): string[] {
+  const [first] = records;
+  if (first === undefined || records.length === 1) return [];
+  const isShared = (title: string) => records.every((record) => record[title] === first[title]);
+  // The first record stands for all. If only one of its titles holds an address, that title stays even if it is shared.
+  const titlesWithAddress = Object.keys(first).filter((title) => findAddresses(first[title] ?? '').length > 0);
+  const canSpareAddress = titlesWithAddress.length > 1;
+  const addressTitles = canSpareAddress ? titlesWithAddress.filter((title) => findField(title) === 'address') : [];
+  return [...SERVER_TITLES, ...addressTitles].filter(isShared);
+}
 
 export function toEntries(records: readonly ListedRecord[]): ListEntry[] {
-  const [first, second] = records;
-  // An address that all hosts have, such as a group's `bind_address`, belongs to none of them. It stays if the
-  // record has no other address.
-  const addressTitles = Object.keys(first?.record ?? {}).filter(
-    (title) => findAddresses(first?.record[title] ?? '').length > 0,
-  );
-  const sharedTitles = [
-    ...SHARED_TITLES,
-    ...(addressTitles.length > 1 ? addressTitles.filter((title) => findField(title) === 'address') : []),
-  ].filter((title) => second !== undefined && records.every(({ record }) => record[title] === first?.record[title]));
+  const sharedTitles = listSharedTitles(records.map(({ record }) => record));
   const blanks = Object.fromEntries(sharedTitles.map((title) => [title, '']));
   const compared = compareRecords(records);
   return records.map(({ record, ...others }, index) =>
@@ -132,65 +133,100 @@ function readJump(record: HostRecord): string | undefined {
   return readField(record, 'jump') ?? proxyJump ?? hostBeforeFlag ?? hostAfterFlag ?? (bastion || undefined);
 }
 
-/** The address is empty if the record has none. */
-function toListedHost(record: HostRecord): { host: ListedHost; addresses: ListedAddress[] } {
-  const listedName = readName(record);
-  const dnsNames = [...splitValues(readField(record, 'dnsNames') ?? ''), listedName ?? '']
-    .map(trimAddress)
-    .filter((each) => each.includes('.') && isDnsName(each));
-  const isTarget = (value: string) => isIP(trimAddress(value)) !== 0 || isDnsName(trimAddress(value));
-  // The field "login" is the address for SSH. Without it, `address` is used, which is what KubeKey means by that key,
-  // or else a public address under `ipv4`. etcd may still get a private address from another column.
-  const sshAddress =
-    readField(record, 'login', isTarget) ??
-    [record.address ?? ''].find((each) => isIP(each) !== 0) ??
-    [record.ipv4 ?? ''].find(isPublicAddress);
-  const etcdAddressText = readField(record, 'address', (value) => pickAddress(value) !== undefined) ?? '';
-  const etcdAddress = pickAddress(etcdAddressText);
-  // An IP address in the name's column, as in an inventory that lists its hosts by address.
-  const addressAsName = readField(record, 'name', (value) => isIP(trimAddress(value)) !== 0);
-  const dnsAddress = readField(record, 'address', (value) => value.includes('.') && isDnsName(trimAddress(value)));
-  // A mistyped address is kept so that it is reported. Falling back to the name could lead to a different host.
-  const mistypedLogin = readField(record, 'login', isAddressLike);
-  // The addresses under every title that suggests one, even an unknown title such as "Storage IP".
-  const otherAddresses = Object.entries(record).flatMap(([key, text]) =>
-    isAddressTitle(key) ? findLabeledAddresses(text) : [],
+/** The whole value of the field for etcd's address. It may hold several addresses, or a user before an "@". */
+const readEtcdAddressField = (record: HostRecord): string =>
+  readField(record, 'address', (value) => pickAddress(value) !== undefined) ?? '';
+
+function readSshAddress(record: HostRecord): string | undefined {
+  const isIpOrDnsName = (value: string) => isIP(trimAddress(value)) !== 0 || isDnsName(trimAddress(value));
+  const loginAddress = readField(record, 'login', isIpOrDnsName);
+  if (loginAddress !== undefined) return loginAddress;
+  // Two titles of etcd's address serve SSH too, since etcd may get a private address from a more specific title.
+  // KubeKey, for one, has the address for SSH under the title "address".
+  if (isIP(record.address ?? '') !== 0) return record.address;
+  return isPublicAddress(record.ipv4 ?? '') ? record.ipv4 : undefined;
+}
+
+/** An IP address in the name's column, as in an inventory that lists its hosts by address. */
+const readAddressAsName = (record: HostRecord): string | undefined =>
+  readField(record, 'name', (value) => isIP(trimAddress(value)) !== 0);
+
+/** The host's address as the record states it: the one for etcd, or else the first substitute that the record has. */
+function readStatedAddress(record: HostRecord): string | undefined {
+  const etcdAddress = pickAddress(readEtcdAddressField(record));
+  if (etcdAddress !== undefined) return etcdAddress;
+  const substitute =
+    readSshAddress(record) ??
+    readAddressAsName(record) ??
+    // A mistyped address for SSH is kept so that it is reported. Falling back to a name could lead to a different host.
+    readField(record, 'login', isAddressLike) ??
+    // A DNS name in the field for etcd's address.
+    readField(record, 'address', (value) => value.includes('.') && isDnsName(trimAddress(value))) ??
+    // The host's name in an Ansible inventory, which is what Ansible connects to.
+    record.inventoryhostname;
+  return substitute === undefined ? undefined : trimAddress(substitute);
+}
+
+/**
+ * Chooses the host's address: the stated one, else the first under a title that suggests an address, else `fallbackName`.
+ * @returns also the `candidates` that addresses.ts ranks, which include the chosen address
+ */
+function chooseAddress(record: HostRecord, fallbackName: string): { hostAddress: string; candidates: ListedAddress[] } {
+  const statedAddress = readStatedAddress(record);
+  // Even an unknown title may suggest an address, such as "Storage IP".
+  const suggestedAddresses = Object.entries(record).flatMap(([title, text]) =>
+    isAddressTitle(title) ? findLabeledAddresses(text) : [],
   );
-  // Ansible connects to the host's name (`inventoryhostname`), so that name outranks `otherAddresses`.
-  const statedAddress =
-    etcdAddress ?? sshAddress ?? addressAsName ?? mistypedLogin ?? dnsAddress ?? record.inventoryhostname;
-  const address =
-    etcdAddress ?? trimAddress(statedAddress ?? otherAddresses[0]?.address ?? dnsNames[0] ?? listedName ?? '');
-  // The addresses among which addresses.ts may choose. It ranks the `secondary` ones below these.
-  const primaryCandidates =
+  const hostAddress = statedAddress ?? trimAddress(suggestedAddresses[0]?.address ?? fallbackName);
+
+  const primary =
     statedAddress === undefined
-      ? otherAddresses
-      : findLabeledAddresses(etcdAddressText).filter((each) => !isUnspecified(each.address));
+      ? suggestedAddresses
+      : findLabeledAddresses(readEtcdAddressField(record)).filter((each) => !isUnspecified(each.address));
+  // A public address may have a private alternative in any other column.
+  const alternatives = isPublicAddress(hostAddress) ? listAddressesUnderUnknownTitles(record) : [];
+  const secondary = [...suggestedAddresses, ...alternatives].map((each) => ({ ...each, isSecondary: true }));
+  return { hostAddress, candidates: [...primary, { address: hostAddress }, ...secondary] };
+}
+
+const listAddressesUnderUnknownTitles = (record: HostRecord): ListedAddress[] =>
+  Object.entries(record).flatMap(([title, text]) =>
+    findField(title) === undefined && /^\d/.test(text) ? findLabeledAddresses(text) : [],
+  );
+
+/** The settings for SSH. Their `host` is set only if it differs from `hostAddress`. */
+function readSshSettings(record: HostRecord, hostAddress: string): ListedHost['ssh'] {
+  // Ansible connects to a host that its inventory lists by address, even if a variable gives etcd another one.
+  const isFromInventory = record.inventoryhostname !== undefined;
+  const target = readSshAddress(record) ?? (isFromInventory ? readAddressAsName(record) : undefined);
   // The pattern accepts a number as a spreadsheet may write it, such as "2,222". See `readPort`.
   const port = readPort(readField(record, 'port', (value) => /^\d[\d.,' ]*$/.test(value)));
-  // SSH connects to a host that is listed by its address, also if a variable gives etcd another one.
-  const sshTarget = sshAddress ?? (record.inventoryhostname === undefined ? undefined : addressAsName);
-  const ssh = {
-    host: sshTarget === undefined || trimAddress(sshTarget) === address ? undefined : trimAddress(sshTarget),
-    user: readField(record, 'user') ?? /^([^@\s]+)@/.exec(etcdAddressText)?.[1],
+  return {
+    host: target === undefined || trimAddress(target) === hostAddress ? undefined : trimAddress(target),
+    user: readField(record, 'user') ?? /^([^@\s]+)@/.exec(readEtcdAddressField(record))?.[1],
     // A service's port is dropped. A port from a title that is specific to SSH stays.
     port: hasServicePort(record) && port === readPort(record.port) ? undefined : port,
     identityFile: readField(record, 'identityFile'),
     jump: readJump(record),
   };
+}
+
+/** The host's address is empty if the record has neither an address nor a name. */
+function toListedHost(record: HostRecord): { host: ListedHost; addresses: ListedAddress[] } {
+  const listedName = readName(record);
+  const isDottedName = (text: string) => text.includes('.') && isDnsName(text);
+  const dnsNames = [...splitValues(readField(record, 'dnsNames') ?? ''), listedName ?? '']
+    .map(trimAddress)
+    .filter(isDottedName);
+  const { hostAddress, candidates } = chooseAddress(record, dnsNames[0] ?? listedName ?? '');
   const host = {
     name: listedName === undefined ? undefined : toMemberName(listedName),
-    address,
-    dnsNames: address.includes('.') && isDnsName(address) ? [address, ...dnsNames] : dnsNames,
+    address: hostAddress,
+    dnsNames: isDottedName(hostAddress) ? [hostAddress, ...dnsNames] : dnsNames,
     zone: readField(record, 'zone'),
-    ssh,
+    ssh: readSshSettings(record, hostAddress),
   };
-  // If the chosen address is public, columns with unknown titles are searched for a private alternative.
-  const untitledAddresses = Object.entries(record).flatMap(([key, text]) =>
-    isPublicAddress(address) && findField(key) === undefined && /^\d/.test(text) ? findLabeledAddresses(text) : [],
-  );
-  const secondary = [...otherAddresses, ...untitledAddresses].map((each) => ({ ...each, isSecondary: true }));
-  return { host, addresses: [...primaryCandidates, { address }, ...secondary] };
+  return { host, addresses: candidates };
 }
 
 /**

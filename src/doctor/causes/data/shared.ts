@@ -37,28 +37,37 @@ export const DATA_GONE = anyCaseOf([
 const ETCD_IMAGE = /^image:\s*["']?(?<image>\S*\betcd\b\S*)/;
 const RUN_COMMAND = /\b(?:docker|podman|nerdctl)\b.* run\b/;
 
-/** "kv:" above the keys of a service in a compose file, and not "volumes:" above a list. */
-const isServiceName = ({ raw }: LogLine, below?: LogLine): boolean =>
-  /^[\w.-]+:$/.test(raw) && below?.raw.startsWith('-') === false;
+/**
+ * Guesses what a row of a Compose file is, since `raw` has lost its indentation. A key without a value is taken for a
+ * service's name, unless a list follows it, as one follows "volumes:".
+ */
+function classifyComposeRow({ raw }: LogLine, rowBelow?: LogLine): 'image' | 'service-name' | 'other' {
+  if (raw.startsWith('image:')) return 'image';
+  const isKeyWithoutValue = /^[\w.-]+:$/.test(raw);
+  const isAboveKeys = rowBelow !== undefined && !rowBelow.raw.startsWith('-');
+  return isKeyWithoutValue && isAboveKeys ? 'service-name' : 'other';
+}
 
-/** The rows that define one container: a Compose service, or a command with its continuation lines. */
+/** The rows of the Compose service whose "image:" is at `imageIndex`, without the service's name. */
+function sliceComposeService(rows: readonly LogLine[], imageIndex: number): readonly LogLine[] {
+  const kinds = rows.map((row, index) => classifyComposeRow(row, rows[index + 1]));
+  // The service starts below its name or, if no name is recognized, below the previous service's image.
+  const start = kinds.slice(0, imageIndex).findLastIndex((kind) => kind !== 'other') + 1;
+
+  // Only another image shows that another service follows. That one starts at its name or, without one, at its image.
+  const nextImageIndex = kinds.indexOf('image', imageIndex + 1);
+  const isLastService = nextImageIndex < 0;
+  if (isLastService) return rows.slice(start);
+  const nameAboveNextImage = kinds.lastIndexOf('service-name', nextImageIndex);
+  const nextServiceStart = nameAboveNextImage > imageIndex ? nameAboveNextImage : nextImageIndex;
+  return rows.slice(start, nextServiceStart);
+}
+
+/** The rows that define etcd's container: a Compose service, or a command with its continuation lines. */
 export function findContainerRows(lines: readonly LogLine[]): readonly LogLine[] {
   const rows = lines.toSorted((a, b) => (a.row ?? 0) - (b.row ?? 0));
-  const isImage = ({ raw }: LogLine): boolean => /^image:/.test(raw);
-  // In a Compose file, the service reaches from the service name above etcd's image to the next service's name.
-  const imageIndex = rows.findIndex(({ raw }) => ETCD_IMAGE.test(raw));
-  if (imageIndex >= 0) {
-    const nextImageIndex = rows.findIndex((line, index) => index > imageIndex && isImage(line));
-    // The row before etcd's service keys: its name, or else the previous service's image.
-    const start = rows.findLastIndex(
-      (line, index) => index < imageIndex && (isImage(line) || isServiceName(line, rows[index + 1])),
-    );
-    if (nextImageIndex < 0) return rows.slice(start + 1);
-    const end = rows.findLastIndex(
-      (line, index) => index > imageIndex && index < nextImageIndex && isServiceName(line, rows[index + 1]),
-    );
-    return rows.slice(start + 1, end < 0 ? nextImageIndex : end);
-  }
+  const etcdImageIndex = rows.findIndex(({ raw }) => ETCD_IMAGE.test(raw));
+  if (etcdImageIndex >= 0) return sliceComposeService(rows, etcdImageIndex);
   const command = findCommand(rows, RUN_COMMAND);
   return /\betcd\b/.test(command.text) ? command.rows : [];
 }

@@ -164,7 +164,8 @@ function provideCa(
   const isOfThisCluster =
     oldCas.length === 0 || oldCas.some((each) => isSameCa(each, ca) || isPartOfCaMove(cluster, each));
   const roles = sharing.map((each) => ROLES[each].ca);
-  const canReplace = old !== undefined && (isUsualPath || isOfThisCluster) && canOverwrite(change, old, roles);
+  const canReplace =
+    old !== undefined && (isUsualPath || isOfThisCluster) && canOverwrite(change, old, { allowedEtcdRoles: roles });
   const name = labelCa(evidence, ca);
   const consent = { kind: 'shared-ca' as const, path: old?.path ?? '', subject: name };
   // A file that other programs may use is overwritten only with the user's consent.

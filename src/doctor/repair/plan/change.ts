@@ -277,12 +277,18 @@ export function chooseNewFile(member: MemberEvidence, name: string, { stamp }: C
 }
 
 /**
- * False for a file that has to stay: it has a key or unknown content, another program renews or another cluster uses it, or it serves more than these
- * `roles`.
+ * False for a file that has to stay: it has a key or unknown content, another program renews or another cluster uses
+ * it, or etcd uses it in a role other than the `allowedEtcdRoles`.
  */
-export function canOverwrite({ member, files }: MemberChange, file: FileEvidence, roles: readonly FileRole[]): boolean {
+export function canOverwrite(
+  { member, files }: MemberChange,
+  file: FileEvidence,
+  { allowedEtcdRoles }: { allowedEtcdRoles: readonly FileRole[] },
+): boolean {
   if (file.blocks?.some((label) => label.includes('PRIVATE KEY'))) return false;
   if (file.exists && file.form !== 'pem' && file.form !== 'empty') return false;
   if (isRenewedElsewhere(file) || findBystander(member, file) !== undefined) return false;
-  return Object.entries(files).every(([role, { path }]) => path !== file.path || roles.includes(role as FileRole));
+  return Object.entries(files).every(
+    ([role, { path }]) => path !== file.path || allowedEtcdRoles.includes(role as FileRole),
+  );
 }

@@ -54,9 +54,8 @@ export function planOwnClient(context: Context): { change: MemberChange; isSound
   return { change, isSound: results.every(Boolean) };
 }
 
-/** The empty list of roles means that the file must be none of etcd's own. */
 const isReplaceable = (change: MemberChange, file: FileEvidence): boolean =>
-  file.exists && file.unreadable === undefined && canOverwrite(change, file, []);
+  file.exists && file.unreadable === undefined && canOverwrite(change, file, { allowedEtcdRoles: [] });
 
 /**
  * Adds the CAs that the repaired members need to the doctor's CA file. Valid CAs stay, since other clusters may use the
@@ -106,17 +105,17 @@ function planOwnCa(change: MemberChange, context: Context): boolean {
  * @returns whether it will work
  */
 function planOwnCertificate(change: MemberChange, context: Context): boolean {
-  const { evidence, move: caMove, now } = context;
+  const { evidence, now } = context;
   const { certificate: file, key } = evidence.client ?? {};
   const requirements = listRequirements(context);
   // No member is known to verify client certificates, so any will do.
   if (requirements.verifiers.length === 0) return true;
-  const [leaf, ...rest] = readCertificates(file, CLIENT);
+  const [leaf, ...intermediatesInFile] = readCertificates(file, CLIENT);
   // If the key does not match, the certificate may be right and the key's path wrong, so nothing is reissued.
   if (file === undefined || leaf === undefined || leaf.info.publicKey !== key?.key?.publicKey) return false;
-  const faults = listDefects(leaf, requirements, now);
-  if (completeChain(leaf, requirements, rest) === undefined) faults.push('trust');
-  if (faults.length === 0) return true;
+  const defects = listDefects(leaf, requirements, now);
+  const isTrustedAsIs = completeChain(leaf, requirements, intermediatesInFile) !== undefined;
+  if (defects.length === 0 && isTrustedAsIs) return true;
   // An intermediate CA is never replaced. A self-signed certificate may be a client's although it is marked as a CA.
   if ((leaf.info.isCa && !leaf.info.selfSigned) || !isReplaceable(change, file)) return false;
   // The user has given a CA's own certificate and key, which must not be replaced.
@@ -126,17 +125,8 @@ function planOwnCertificate(change: MemberChange, context: Context): boolean {
     return false;
   }
 
-  // `chain` uses only valid CAs. `chainInCluster` also allows expired CAs and those whose key is lost: it shows whether the certificate is this
-  // cluster's at all.
   const cas = listCas(evidence);
-  const chain = completeChain(
-    leaf,
-    requirements,
-    cas.filter((each) => isValid(each, now)),
-  );
-  const chainInCluster =
-    completeChain(leaf, requirements, [...rest, ...cas]) ?? findChain(leaf, caMove?.lost ?? [], cas);
-  if (chainInCluster === undefined) {
+  if (!isIssuedByCluster(leaf, intermediatesInFile, context)) {
     const { subject, issuer } = leaf.info;
     const ca = cas.find((each) => isIssuedBy(leaf, each));
     const consent = { kind: 'foreign' as const, path: file.path, subject, issuer: ca ? labelCa(evidence, ca) : issuer };
@@ -147,13 +137,29 @@ function planOwnCertificate(change: MemberChange, context: Context): boolean {
       why: t`Its present issuer is ${consent.issuer}. The previous file is kept beside it.`,
     });
   }
-  for (const fault of faults) change.faults.add(fault);
-  const lacksOnlyIntermediates = chain !== undefined && faults.join() === 'trust';
+  for (const defect of defects) change.faults.add(defect);
+  if (!isTrustedAsIs) change.faults.add('trust');
+
+  const validCas = cas.filter((each) => isValid(each, now));
+  const chainToInstall = completeChain(leaf, requirements, validCas);
+  const lacksOnlyIntermediates = defects.length === 0 && chainToInstall !== undefined;
   if (lacksOnlyIntermediates) {
-    change.installations.push({ target: file, certificates: [leaf, ...chain] });
+    change.installations.push({ target: file, certificates: [leaf, ...chainToInstall] });
     change.summary.push({ text: t`Put the certificate, followed by its intermediate CAs, in ${file.path}.` });
   } else reissue(change, { file, key, leaf, name: 'own-client' }, context);
   return true;
+}
+
+/** Whether a client certificate is this cluster's at all. Expired CAs count, and so do those that a CA move replaces. */
+function isIssuedByCluster(
+  leaf: StoredCertificate,
+  intermediatesInFile: readonly StoredCertificate[],
+  context: Context,
+): boolean {
+  const { evidence, move: caMove } = context;
+  const cas = listCas(evidence);
+  const chainToTrustedCa = completeChain(leaf, listRequirements(context), [...intermediatesInFile, ...cas]);
+  return chainToTrustedCa !== undefined || findChain(leaf, caMove?.lost ?? [], cas) !== undefined;
 }
 
 const mayBeRevoked = ({ info }: StoredCertificate, evidence: Evidence): boolean =>
@@ -203,9 +209,11 @@ export function planHostClients(change: MemberChange, context: Context): void {
     if (!authorities.clients || !findChain(pair.leaf, [authorities.clients], listCas(evidence))) continue;
     const { signer } = chooseSigner(pair.leaf, listRequirements(context), context);
     // If the cluster moves to another CA, the key of that CA has been found.
-    const canSign = listKeyCopies(evidence, signer).length > 0 || isPartOfCaMove(context, authorities.clients);
-    // A missing CA key for these optional certificates must not hold up the repair of other faults.
-    if (!canSign && context.findings.length > 0) continue;
+    const hasCaKey = listKeyCopies(evidence, signer).length > 0 || isPartOfCaMove(context, authorities.clients);
+    // Without the CA's key the reissue can still be planned: its steps then ask the user for the key. That question
+    // must not hold up the repair of other faults, because these certificates are optional.
+    const hasOtherFaults = context.findings.length > 0;
+    if (!hasCaKey && hasOtherFaults) continue;
     // A certificate that no program uses may have been left to expire on purpose.
     const consent = { kind: 'unused' as const, path: pair.file.path, subject: pair.leaf.info.subject };
     if (listUsers(member, pair.file).length === 0 && !hasConsent(change, consent, context)) continue;

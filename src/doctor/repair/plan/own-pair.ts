@@ -19,7 +19,7 @@ import { areOnOneHost } from './shared-files.ts';
  */
 export function canReplaceCertificate(change: MemberChange, file: FileEvidence, roles: readonly FileRole[]): boolean {
   const isCaFile = file.certificates.length > 0 && file.certificates.every(({ isCa }) => isCa);
-  return !isCaFile && !needsCopy(change.member, file) && canOverwrite(change, file, roles);
+  return !isCaFile && !needsCopy(change.member, file) && canOverwrite(change, file, { allowedEtcdRoles: roles });
 }
 
 /** Both files are replaced, or neither: half of a pair is of no use to whatever else reads it. */

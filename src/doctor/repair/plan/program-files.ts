@@ -146,9 +146,8 @@ function isWritable(test: ClientTest, file: FileEvidence, { evidence }: Context)
   return isOwn && (isAtHome || certificates.length > 0 || key !== undefined);
 }
 
-/** The empty list of roles means that the file must be none of etcd's own. */
 const isReplaceable = (change: Change, test: ClientTest, file: FileEvidence, context: Context): boolean =>
-  canOverwrite(change, file, []) && isWritable(test, file, context);
+  canOverwrite(change, file, { allowedEtcdRoles: [] }) && isWritable(test, file, context);
 
 /**
  * Whether to replace the content of the file that the settings name. That is done only if the settings cannot be
