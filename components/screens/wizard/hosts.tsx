@@ -186,8 +186,10 @@ function HostList(props: HostListProps): ReactNode {
 }
 
 /** The line that adds hosts. Names are resolved and files are read before their hosts are added. */
-function useHostField({ state, dispatch, services, hosts, setRow }: HostListProps, active: boolean) {
+function useHostField(props: HostListProps, active: boolean) {
+  const { state, dispatch, hosts } = props;
   const typed = state.typed.hosts ?? '';
+  const { add, submit, progress } = useAddHosts(props, typed);
   const isPath = /^(~|\.{0,2})[\\/]/.test(typed);
   const input = useTextInput({
     value: typed,
@@ -198,42 +200,55 @@ function useHostField({ state, dispatch, services, hosts, setRow }: HostListProp
     // A paste is appended to the typed text, unless that text was rejected: then the paste is its correction.
     onPasteLines: (text) => add(typed === '' || state.error !== undefined ? text : `${typed} ${text}`),
   });
-  /** Describes the lookup in progress. */
-  const [pending, setPending] = useState('');
+  // `status` is shown in place of the hint or error. A rejected line keeps its error until the text changes.
+  const isLookup = state.error === undefined && needsLookup(typed, hosts);
+  const names = isLookup ? findUnresolvedNames(typed, hosts) : [];
+  const status = progress || (isLookup && describeLookup(names));
+  return { typed, input, status, submit };
+}
+
+/**
+ * Adds hosts, after a lookup if they need one. The user can go on typing during a lookup. The field then holds:
+ * 1. "pi1 " after Enter: pi1 is being resolved, and the space separates it from what is typed next.
+ * 2. "pi1 pi2, " after "pi2" and another Enter: pi2 is queued, and the comma ends it.
+ * 3. "pi2," after the lookup: `addHosts` has removed "pi1" and trimmed the rest, which is added next.
+ */
+function useAddHosts({ state, dispatch, services, hosts, setRow }: HostListProps, typed: string) {
+  /** Describes the lookup in progress; empty without one. */
+  const [progress, setProgress] = useState('');
+  const isLookingUp = progress !== '';
   const add = (text: string) => {
     // Stays on the line to add hosts: what is typed next must not act on a host.
     setRow(ADD_ROW);
     if (!needsLookup(text, hosts)) return dispatch({ type: 'addHosts', text });
     const names = findUnresolvedNames(text, hosts);
     // A pasted list is shown only by its names: the field has one line, and an inventory may contain a password.
-    const typed = text.includes('\n') ? names.join(', ') : text;
-    // The trailing space separates this text from what the user types during the lookup.
-    dispatch({ type: 'type', text: names.length > 0 ? `${typed} ` : typed });
-    setPending(names.length > 0 ? t`resolving ${names.join(', ')}…` : t`reading the file…`);
+    const shownText = text.includes('\n') ? names.join(', ') : text;
+    dispatch({ type: 'type', text: names.length > 0 ? `${shownText} ` : shownText });
+    setProgress(names.length > 0 ? t`resolving ${names.join(', ')}…` : t`reading the file…`);
     void lookUpHosts(text, hosts, services).then((found) => {
-      setPending('');
-      dispatch({ type: 'addHosts', text, typed, ...found });
+      setProgress('');
+      // The action's `typed` is the prefix that it removes from the field.
+      dispatch({ type: 'addHosts', text, typed: shownText, ...found });
     });
   };
-  // A name is valid here, because it will be resolved. A rejected line keeps its error until the text changes.
-  const isLookup = state.error === undefined && needsLookup(typed, hosts);
-  const names = isLookup ? findUnresolvedNames(typed, hosts) : [];
-  const status = pending || (isLookup && describeLookup(names));
-  // Enter during a lookup ends the typed text with ", " and queues it. It is added when the lookup has finished.
   const [isQueued, setQueued] = useState(false);
   useEffect(() => {
-    if (!isQueued || pending !== '') return;
+    if (!isQueued || isLookingUp) return;
     setQueued(false);
-    if (state.error === undefined && typed.endsWith(',')) add(typed);
+    // Text after the comma is a host that the user is still typing.
+    const isComplete = typed.endsWith(',');
+    if (state.error === undefined && isComplete) add(typed);
   });
   const submit = () => {
-    if (pending === '') return add(typed);
-    // The text still ends in the space that was appended to it, so nothing new has been typed.
-    if (/\s$/.test(typed)) return;
+    if (!isLookingUp) return add(typed);
+    // The text still ends in the space that the last Enter appended.
+    const hasNothingNew = /\s$/.test(typed);
+    if (hasNothingNew) return;
     dispatch({ type: 'type', text: `${typed}, ` });
     setQueued(true);
   };
-  return { typed, input, status, submit };
+  return { add, submit, progress };
 }
 
 /** Says what Enter will do with the typed text. Without names to resolve, that text is a file. */

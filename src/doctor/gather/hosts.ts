@@ -7,8 +7,10 @@ import type { MemberEvidence } from '../evidence.ts';
 import { getSettingValue } from '../queries.ts';
 import { gatherEmbedded } from './embedded.ts';
 import { gatherHost, type HostEvidence } from './host.ts';
+import type { MemberSearch } from './host-members.ts';
 import { buildQuestions } from './lookups.ts';
 import type { GatherRequest, GatherTarget, RunCheck } from './request.ts';
+import type { InspectedHost } from './shared-hosts.ts';
 
 /** @param transports by host; afterward, it has each member's connection under that member's name */
 export async function gatherHosts(
@@ -16,21 +18,7 @@ export async function gatherHosts(
   transports: Map<string, Transport>,
   runCheck: RunCheck,
 ): Promise<HostEvidence[]> {
-  const hosts = await Promise.all(
-    [...transports].map(async ([name, transport]) => {
-      const inspect = (instance?: string) => inspectHost({ ...request, instance }, name, transport, runCheck);
-      return {
-        name,
-        transport,
-        inspect,
-        inspection: reuseEvidence(request, name) ?? (await inspect(request.instance)),
-      };
-    }),
-  );
-  const hasSharedHost = hosts.some(({ inspection }) => (inspection?.instances?.length ?? 0) > 1);
-  if (request.source === 'endpoints' && (hasSharedHost || request.instance !== undefined))
-    // Chooses the cluster that the user means on each host that runs several, and inspects again if necessary.
-    await (await import('./shared-hosts.ts')).settleClusters(request, hosts, runCheck);
+  const hosts = await inspectChosenClusters(request, transports, runCheck);
   const firstMembers = hosts.flatMap(({ inspection }) => inspection ?? []);
   const inspections: HostEvidence[] = [];
   for (const { name, transport, inspection } of hosts) {
@@ -46,6 +34,34 @@ export async function gatherHosts(
   return inspections;
 }
 
+/**
+ * Inspects one cluster on each host. A host may run several etcd instances that belong to different clusters. The user
+ * can then choose a cluster by naming one of its instances with --instance (`request.instance`).
+ */
+async function inspectChosenClusters(
+  request: GatherRequest,
+  transports: ReadonlyMap<string, Transport>,
+  runCheck: RunCheck,
+): Promise<InspectedHost[]> {
+  const hosts = await Promise.all(
+    [...transports].map(async ([name, transport]): Promise<InspectedHost> => {
+      const inspect = (instance?: string) => inspectHost({ ...request, instance }, name, transport, runCheck);
+      const inspection = reuseEvidence(request, name) ?? (await inspect(request.instance));
+      return { name, transport, inspect, inspection };
+    }),
+  );
+  const hasSharedHost = hosts.some(({ inspection }) => (inspection?.instances?.length ?? 0) > 1);
+  const needsChoice = isWithoutProfile(request) && (hasSharedHost || request.instance !== undefined);
+  if (needsChoice) {
+    const { switchToChosenClusters } = await import('./shared-hosts.ts');
+    // Where another cluster was inspected, this calls the host's `inspect` again and replaces its `inspection`.
+    await switchToChosenClusters(request, hosts, runCheck);
+  }
+  return hosts;
+}
+
+const isWithoutProfile = ({ source }: GatherRequest): boolean => source === 'endpoints';
+
 async function inspectHost(
   request: GatherRequest,
   name: string,
@@ -57,12 +73,9 @@ async function inspectHost(
   // Only a member of a `try` cluster has a folder. It runs on this computer.
   const folder = request.folders?.get(name);
   if (folder !== undefined) return runCheck(name, t`settings, files and log`, () => gatherEmbedded(folder, target));
-  // Resources are what a manual fix can use, such as nearby certificates and installed tools. Only a cluster without a
-  // profile (the source `endpoints`) needs them.
-  const needsResources = request.source === 'endpoints';
-  // Its hosts are also searched for further members, which may be the given endpoints that have no host of their own.
-  const endpoints = request.members.filter((each) => each.clientUrl && !request.hosts.has(each.name));
-  const search = needsResources && transport.login ? { endpoints, instance: request.instance } : undefined;
+  // Resources are what a manual fix can use, such as nearby certificates and installed tools.
+  const needsResources = isWithoutProfile(request);
+  const search = planMemberSearch(request, transport);
   // Pasted text is assumed to come from the first host.
   const isFromHost = name === [...request.hosts.keys()][0];
   const pasted = request.pasted === undefined ? undefined : { text: request.pasted, isFromHost };
@@ -70,6 +83,18 @@ async function inspectHost(
     gatherHost(transport, { ...target, questions, pasted, needsResources, search }, { signal: until }),
   );
   return inspection && transport.kind === 'local' ? ignoreForeignEtcd(inspection, target) : inspection;
+}
+
+/**
+ * Without a profile, a remote host is searched for further members of its cluster. They may be the given endpoints that
+ * have no host of their own.
+ * @returns undefined if the host is not to be searched
+ */
+function planMemberSearch(request: GatherRequest, transport: Transport): MemberSearch | undefined {
+  const isRemote = transport.login !== undefined;
+  if (!isWithoutProfile(request) || !isRemote) return undefined;
+  const endpoints = request.members.filter((each) => each.clientUrl && !request.hosts.has(each.name));
+  return { endpoints, instance: request.instance };
 }
 
 const isSameEtcd = (one: MemberEvidence, other: MemberEvidence): boolean =>

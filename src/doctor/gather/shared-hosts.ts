@@ -26,10 +26,10 @@ export interface InspectedHost {
 
 /**
  * Chooses the cluster that the user means on each host that runs several. If another one was inspected there, the host
- * is inspected again.
+ * is inspected again, and its `inspection` is replaced.
  * @throws WizardError `usage` if no host has the requested instance
  */
-export async function settleClusters(
+export async function switchToChosenClusters(
   request: GatherRequest,
   hosts: readonly InspectedHost[],
   runCheck: RunCheck,

@@ -51,7 +51,7 @@ const PATRONI_V2: Partial<Rules> = {
   api: 'http',
   path: '/v2/machines',
   settings: patroniSettings('etcd'),
-  misplaced: /^etcd\.|^PATRONI_ETCD_/,
+  suspectKeys: /^etcd\.|^PATRONI_ETCD_/,
 };
 
 const APISIX_CA = 'apisix.ssl.ssl_trusted_certificate';
@@ -108,9 +108,9 @@ function locatePrometheusConfig({ executable, args }: CommandLine): string {
 /**
  * The fields of `program` are described at `ClientProgram` in ../types.ts, and the others in row.ts and source.ts.
  * A row's patterns recognize:
- * - `marker`: the program's YAML file, even with a syntax error.
+ * - `yamlSignature`: the program's YAML file, even with a syntax error.
  * - `signature`: its file, even if a mistake hides the connection.
- * - `misplaced`: the places where the program ignores TLS settings.
+ * - `suspectKeys`: keys that may be misspelled or misplaced TLS settings, unless `settings` lists them.
  * - `output.wording`: its output in a pasted text. If several programs match, the lowest `rank` wins.
  */
 export const CLIENTS: readonly Client[] = [
@@ -137,7 +137,7 @@ export const CLIENTS: readonly Client[] = [
       '/etc/patroni.yml',
       '/etc/patroni.yaml',
     ],
-    marker: /^(?:etcd3|scope|restapi):/m,
+    yamlSignature: /^(?:etcd3|scope|restapi):/m,
     signature: /^(?:etcd3|restapi):/m,
     check: checkPatroni,
     formats: [
@@ -162,7 +162,7 @@ export const CLIENTS: readonly Client[] = [
     ],
     api: 'gateway',
     settings: patroniSettings('etcd3'),
-    misplaced: /^etcd3\.|^PATRONI_ETCD3_|^(?:protocol|cacert|cert|key)$/,
+    suspectKeys: /^etcd3\.|^PATRONI_ETCD3_|^(?:protocol|cacert|cert|key)$/,
   },
   ...KUBERNETES,
   {
@@ -187,7 +187,7 @@ export const CLIENTS: readonly Client[] = [
       output: { rank: 5, wording: /"lastError"|\bscrape[ _](?:pool|manager)|\bGet \\?"https?:\S{1,260}\/metrics\b/ },
     },
     paths: ['/etc/prometheus/prometheus.yml'],
-    marker: /^scrape_configs:/m,
+    yamlSignature: /^scrape_configs:/m,
     formats: [scrapeJobs],
     signature: /^scrape_configs:/m,
     check: checkPrometheus,
@@ -214,7 +214,7 @@ export const CLIENTS: readonly Client[] = [
         (name) => [`tls_config.${name}`],
       ),
     },
-    misplaced: /^(?:tls(?:_config)?\.)?\w+$/,
+    suspectKeys: /^(?:tls(?:_config)?\.)?\w+$/,
   },
   {
     program: {
@@ -235,7 +235,7 @@ export const CLIENTS: readonly Client[] = [
       output: { rank: 1, wording: /\bapisix\b|\[lua\] (?:v3|config_etcd|conf_server|health_check)\.lua/i },
     },
     paths: ['/usr/local/apisix/conf/config.yaml'],
-    marker: /^(?:apisix|deployment):/m,
+    yamlSignature: /^(?:apisix|deployment):/m,
     formats: [
       yamlMaps(/\bdeployment"?:/, (map) => has(map, 'deployment.etcd.host', 'deployment.etcd.tls')),
       withRules(
@@ -251,7 +251,7 @@ export const CLIENTS: readonly Client[] = [
     api: 'gateway',
     defaultEndpoint: 'http://127.0.0.1:2379',
     settings: apisixSettings('deployment.etcd'),
-    misplaced: /^(?:deployment\.)?etcd\.|ssl_trusted_certificate$/,
+    suspectKeys: /^(?:deployment\.)?etcd\.|ssl_trusted_certificate$/,
   },
   {
     program: {
@@ -268,7 +268,7 @@ export const CLIENTS: readonly Client[] = [
       output: { rank: 2, wording: /\bcilium-(?:agent|operator)\b|\bsubsys=kvstore\b/ },
     },
     paths: ['/var/lib/etcd-config/etcd.config', '/etc/cilium/etcd.config'],
-    marker: /^[ \t]*etcd-config:|^trusted-ca-file:/m,
+    yamlSignature: /^[ \t]*etcd-config:|^trusted-ca-file:/m,
     formats: [
       yamlMaps(
         /endpoints"?:/,
@@ -290,7 +290,7 @@ export const CLIENTS: readonly Client[] = [
       insecure: ['insecure-skip-tls-verify'],
       login: ['username'],
     },
-    misplaced: /^[\w-]+$/,
+    suspectKeys: /^[\w-]+$/,
   },
   {
     program: {

@@ -47,7 +47,7 @@ export const MENTION = /^(?:echo|printf|which|type|hash|test|command -v|\[\[?) /
 
 const NO_SWITCHES = /^$/;
 /** A text without a colon has no YAML map, and need not be parsed. */
-const YAML_KEY_MARKER = /:/;
+const YAML_QUICK_TEST = /:/;
 /** The most variables with flags that are read together. */
 const MAX_FLAG_LISTS = 50;
 
@@ -143,12 +143,12 @@ function toSection(source: Source, command: ShellCommand, program: Program): Sec
 
 /**
  * One section for each command that runs the program.
- * @param marker a quick test; a text that does not match it is not parsed
+ * @param quickTest a text that does not match it is not parsed
  */
 export const commandLines =
-  (marker: RegExp, program: Program): Format =>
+  (quickTest: RegExp, program: Program): Format =>
   (source) => {
-    if (!marker.test(source.text)) return [];
+    if (!quickTest.test(source.text)) return [];
     const commands = readCommands(source).commands.filter(({ words }) =>
       words.some(({ text }) => program.word.test(text)),
     );
@@ -220,7 +220,7 @@ export const variables =
     const sections: Section[] = last
       ? [{ start: last.start, style: 'variable', fields, container, add: add(last) }]
       : yamlMaps(
-          YAML_KEY_MARKER,
+          YAML_QUICK_TEST,
           ({ children }) => children.some(hasPrefix) && { style: 'variable', container },
         )(source);
     return sections.flatMap((section) => refine(section, [], source) ?? []);

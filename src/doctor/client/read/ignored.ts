@@ -51,7 +51,7 @@ function planCorrection(
 function listMisplaced(connection: ConnectionSettings): Ignored[] {
   const { source, section, rules } = connection;
   const knownKeys = new Set(Object.values(rules.settings).flat());
-  const suspects = section.fields.filter(({ key }) => rules.misplaced?.test(key) && !knownKeys.has(key));
+  const suspects = section.fields.filter(({ key }) => rules.suspectKeys?.test(key) && !knownKeys.has(key));
   const ignored: Ignored[] = [];
   for (const field of suspects.slice(0, 50)) {
     const [value] = field.values;

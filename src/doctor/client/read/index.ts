@@ -198,8 +198,8 @@ function readSource(source: Source): Reading {
   const toEtcd = ofKnownPrograms.filter(({ isEtcd }) => isEtcd);
   const configs = combine(source, [...toEtcd, ...readOtherContainers(source, toEtcd)]);
   if (toEtcd.some(isUsable)) return { configs };
-  // A client's `marker` recognizes its YAML file even if that has a syntax error.
-  const errorAt = CLIENTS.some(({ marker }) => marker?.test(text)) ? readYaml(source).errorAt : undefined;
+  // A client's `yamlSignature` recognizes its YAML file even if that has a syntax error.
+  const errorAt = CLIENTS.some(({ yamlSignature }) => yamlSignature?.test(text)) ? readYaml(source).errorAt : undefined;
   if (errorAt !== undefined)
     return { configs: [], problem: { ...locate(source, errorAt), message: describeInvalidYaml() } };
   if (source.isVerbatimFile && configs.length > 0) return { configs };

@@ -4,6 +4,7 @@ import { listOptionValues } from '../command-line.ts';
 import { commandLines } from './commands.ts';
 import { K3S_CONFIG, k3sSettings } from './layers.ts';
 import { type Client, GO, has, spell, toVariable } from './row.ts';
+import type { Format } from './source.ts';
 import { checkApiServer } from './strict/flags.ts';
 import { checkKubeadm } from './strict/yaml.ts';
 import { yamlMaps } from './yaml-maps.ts';
@@ -14,7 +15,28 @@ const KUBEADM_FILES = {
   key: '/etc/kubernetes/pki/apiserver-etcd-client.key',
 };
 
-/** The fields of `program` are described at `ClientProgram` in ../types.ts. `GO` has the rules of etcd's Go client. */
+/** Reads the commands that have the flag --etcd-servers. The first pattern only skips texts that cannot have one. */
+const apiServerByServersFlag = commandLines(/--etcd-servers/, { word: /^--etcd-servers(?:=|$)/ });
+
+/** Finds the command even if --etcd-servers is missing or misspelled. Not for pasted text, which may be an excerpt. */
+const apiServerByFileFlags: Format = (source) =>
+  source.isVerbatimFile ? commandLines(/kube-apiserver/, { word: /^--etcd-(?:ca|cert)file(?:=|$)/ })(source) : [];
+
+/** Reads the `etcd` map of a kubeadm configuration, if it names external endpoints. */
+const kubeadmExternalEtcd = yamlMaps(/\bexternal"?:/, (map) => {
+  const isExternalEtcd = map.key === 'etcd' && has(map, 'external.endpoints');
+  if (!isExternalEtcd) return false;
+  // Paths in a ConfigMap usually count as a container's, but kubeadm's are always the host's.
+  return { container: undefined };
+});
+
+/**
+ * The fields of `program` are described at `ClientProgram` in ../types.ts, and the others in row.ts and source.ts.
+ * - `limits`: how the program's TLS library differs from Go's. These programs are written in Go.
+ * - `output`: recognizes the program in a pasted log. The lowest `rank` wins: K3s also prints kube-apiserver's lines.
+ * - `suspectKeys`: keys that may be misspelled or misplaced TLS settings, unless `settings` lists them.
+ * - `GO`: the rules of etcd's Go client.
+ */
 export const KUBERNETES: Client[] = [
   {
     program: {
@@ -28,6 +50,7 @@ export const KUBERNETES: Client[] = [
       daemon: { executables: ['kube-apiserver'], listConfigs: () => [] },
       runsAsRoot: true,
       staysConnected: true,
+      // Its container image has no certificates, so every one has to be mounted.
       hasBareImage: true,
       output: {
         rank: 3,
@@ -35,14 +58,8 @@ export const KUBERNETES: Client[] = [
       },
     },
     paths: ['/etc/kubernetes/manifests/kube-apiserver.yaml', '/etc/systemd/system/kube-apiserver.service'],
-    marker: /^[ \t]*- +["']?--etcd-servers/m,
-    formats: [
-      // A format's first argument is a quick test of the whole text. `word` then selects the commands that have it.
-      commandLines(/--etcd-servers/, { word: /^--etcd-servers(?:=|$)/ }),
-      // The second format finds the command if --etcd-servers is missing or misspelled.
-      (source) =>
-        source.isVerbatimFile ? commandLines(/kube-apiserver/, { word: /^--etcd-(?:ca|cert)file(?:=|$)/ })(source) : [],
-    ],
+    yamlSignature: /^[ \t]*- +["']?--etcd-servers/m,
+    formats: [apiServerByServersFlag, apiServerByFileFlags],
     check: checkApiServer,
     needsPort: true,
     ...GO,
@@ -52,7 +69,7 @@ export const KUBERNETES: Client[] = [
       certificate: ['--etcd-certfile'],
       key: ['--etcd-keyfile'],
     },
-    misplaced: /^--etcd-/,
+    suspectKeys: /^--etcd-/,
   },
   {
     program: {
@@ -65,15 +82,8 @@ export const KUBERNETES: Client[] = [
       runsAsRoot: true,
     },
     paths: [],
-    marker: /^kind: *ClusterConfiguration/m,
-    formats: [
-      yamlMaps(
-        /\bexternal"?:/,
-        // An object accepts the map and overrides its section's fields. Here the paths stay the host's, even inside a
-        // ConfigMap, whose paths would otherwise count as a container's.
-        (map) => map.key === 'etcd' && has(map, 'external.endpoints') && { container: undefined },
-      ),
-    ],
+    yamlSignature: /^kind: *ClusterConfiguration/m,
+    formats: [kubeadmExternalEtcd],
     ...GO,
     settings: {
       urls: ['external.endpoints'],
@@ -84,7 +94,7 @@ export const KUBERNETES: Client[] = [
     check: checkKubeadm,
     needsScheme: true,
     needsPort: true,
-    misplaced: /^external\./,
+    suspectKeys: /^external\./,
   },
   {
     program: {
@@ -113,7 +123,7 @@ export const KUBERNETES: Client[] = [
       '/etc/systemd/system/k3s.service.env',
       '/etc/rancher/k3s/*.env',
     ],
-    marker: /^datastore-endpoint:/m,
+    yamlSignature: /^datastore-endpoint:/m,
     formats: [k3sSettings],
     needsScheme: true,
     needsPort: true,
@@ -124,6 +134,6 @@ export const KUBERNETES: Client[] = [
       `datastore-${name}`,
       toVariable(`k3s-datastore-${name}`),
     ]),
-    misplaced: /^(?:--|K3S_)?datastore|^etcd-(?:ca|cert|key)file$/i,
+    suspectKeys: /^(?:--|K3S_)?datastore|^etcd-(?:ca|cert|key)file$/i,
   },
 ];

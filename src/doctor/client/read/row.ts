@@ -12,7 +12,7 @@ export interface Client extends Rules {
   /** The ways in which its settings may be written. The first format that finds a connection is used. */
   formats: Format[];
   /** Recognizes its YAML file even if that has a syntax error. */
-  marker?: RegExp;
+  yamlSignature?: RegExp;
   /** Recognizes its file even if a mistake hides the connection. */
   signature?: RegExp;
   /** Read from source code, so the result is a guess. */

@@ -162,8 +162,8 @@ export interface Rules {
   isGeneral?: true;
   /** Set if relative paths start at the configuration file's folder. Default: the working directory. */
   base?: 'config';
-  /** Wrong places for TLS settings, where the program ignores them. */
-  misplaced?: RegExp;
+  /** Keys that may be misspelled or misplaced TLS settings, unless `settings` lists them. */
+  suspectKeys?: RegExp;
   /** The first address decides whether all of them use TLS. */
   sharesScheme?: boolean;
   needsScheme?: boolean;

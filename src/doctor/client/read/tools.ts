@@ -102,7 +102,7 @@ export const TOOLS: Client[] = [
       etcdctlForms,
     ),
     // Any unknown flag or variable may be a wrongly named TLS setting.
-    misplaced: /^--|^ETCDCTL_/,
+    suspectKeys: /^--|^ETCDCTL_/,
   },
   {
     program: {

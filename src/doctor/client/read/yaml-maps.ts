@@ -41,13 +41,13 @@ function nest(settings: SettingPair[]): object {
 
 /**
  * One section for each map that `matches` accepts. Instead of true, it may return properties to set on that section.
- * @param marker a quick test; a text that does not match it is not parsed
+ * @param quickTest a text that does not match it is not parsed
  */
 export const yamlMaps =
-  (marker: RegExp, matches: (map: YamlNode, source: Source) => boolean | Partial<Section>): Format =>
+  (quickTest: RegExp, matches: (map: YamlNode, source: Source) => boolean | Partial<Section>): Format =>
   (source) => {
     const sections: Section[] = [];
-    for (const map of marker.test(source.text) ? readYaml(source).nodes : []) {
+    for (const map of quickTest.test(source.text) ? readYaml(source).nodes : []) {
       const match = map.kind === 'map' && sections.length < MAX_CONNECTIONS && matches(map, source);
       if (match === false) continue;
       // Short children come first, since long ones that are not about etcd can use up the budget.
