@@ -6,6 +6,7 @@
 import { asWizardError, type WizardError } from '../base/errors.ts';
 import type { FactQuestions, FileFact, HostFacts } from '../base/facts.ts';
 import { listLoopbackMembers, listMembers, type Member } from '../etcd/members.ts';
+import { pollPastElection } from '../health/election.ts';
 import type { ClusterTarget } from '../health/wait.ts';
 import type { Transport } from '../hosts/transport.ts';
 import type { TlsCredentials } from '../pki/types.ts';
@@ -182,10 +183,7 @@ export async function observeMembers(
 async function observeAfterElection(
   target: ClusterTarget & { signal: AbortSignal },
 ): Promise<ObservedCluster | undefined> {
-  const [{ observeCluster }, { pollPastElection }] = await Promise.all([
-    import('../health/wait.ts'),
-    import('../health/election.ts'),
-  ]);
+  const { observeCluster } = await import('../health/wait.ts');
   return pollPastElection(
     () => observeCluster(target),
     (observed) => observed?.serving.length === 0,
