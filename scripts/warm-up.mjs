@@ -119,6 +119,7 @@ writeFileSync(
   'rejected connection from "10.0.0.1:1" (error "remote error: tls: bad certificate", ServerName "")\n',
 );
 const doctor = await run(['doctor', '--explain', log], /certificate/);
+await run(['doctor', profile, '--json'], /"findings":/);
 rmSync(home, { recursive: true });
 if (options.includes('--list'))
   await new Promise((done) => stdout.write(JSON.stringify({ app, doctor, commands }), done));
