@@ -1,8 +1,8 @@
 /** Atomic file operations: an interruption leaves the old file or the new one, never a partial one. */
 
 import { randomBytes } from 'node:crypto';
-import type { Dirent } from 'node:fs';
-import { appendFile, chmod, mkdir, open, readdir, readFile, rename, rm, stat } from 'node:fs/promises';
+import { type Dirent, readFileSync } from 'node:fs';
+import { appendFile, chmod, mkdir, open, readdir, rename, rm, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { getErrorCode, WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
@@ -62,7 +62,9 @@ export async function appendLine(path: string, line: string): Promise<void> {
 /** @returns the file's text, or undefined when it is not there. @throws WizardError `state` when it cannot be read */
 export async function readIfExists(path: string): Promise<string | undefined> {
   try {
-    return await readFile(path, 'utf8');
+    // A run reads these small files some 200 times, one after another. Through the thread pool, each read waits four
+    // times for a core that the SSH connections keep busy.
+    return readFileSync(path, 'utf8');
   } catch (cause) {
     if (getErrorCode(cause) === 'ENOENT') return undefined;
     throw new WizardError('state', t`Could not read ${path}.`, {
