@@ -19,6 +19,7 @@ import { formatTable, type Row, table } from './report.ts';
 import { restoreKeys } from './restore-keys.ts';
 import { runningCluster } from './running-cluster.ts';
 import { slips } from './slips.ts';
+import { withoutProfile } from './without-profile.ts';
 
 interface Part {
   /** The section of docs/benchmarks.md that gets its rows. Without one, the part writes its own or none. */
@@ -34,6 +35,7 @@ const PARTS: Record<string, Part> = {
   archive: { section: 'speed', needsLab: true, measure: () => defaultPath(7) },
   cluster: { section: 'speed', needsLab: true, measure: () => newCluster(15) },
   running: { section: 'speed', needsLab: true, measure: () => runningCluster(15) },
+  'no-profile': { section: 'speed', needsLab: true, measure: () => withoutProfile(15) },
   hosts: { section: 'speed', needsLab: true, measure: () => manyHosts(7) },
   frame: { section: 'speed', measure: (folder) => homeScreen(21, folder) },
   pane: { section: 'speed', needsLab: true, measure: () => healthPane(120) },

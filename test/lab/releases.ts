@@ -12,6 +12,8 @@ export const VERSION_1_2 = '9c78cbe7';
 export const VERSION_1_3 = 'f9a41ad6';
 export const VERSION_1_4 = '53b894f8';
 export const VERSION_1_5 = '27814d65';
+/** The benchmarks' baseline. The tests of earlier releases do not use it. */
+export const VERSION_1_6 = 'cb621e9b';
 
 export const RELEASES = [
   '616d8f1',
@@ -24,7 +26,7 @@ export const RELEASES = [
   VERSION_1_4,
   VERSION_1_5,
 ] as const;
-export type ReleaseCommit = (typeof RELEASES)[number];
+export type ReleaseCommit = (typeof RELEASES)[number] | typeof VERSION_1_6;
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
