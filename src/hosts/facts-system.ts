@@ -156,7 +156,9 @@ export function parseEtcdProcesses(records: readonly FactRecord[], hostNow: numb
     if (!/^\d+$/.test(pid)) return [];
     const data = (name: string) => ownRecords.get(name)?.data.toString() ?? '';
     const status = (name: string) => ownRecords.get(name)?.fields[0]?.split(/\s+/).slice(1).filter(Boolean) ?? [];
-    const argv = data('argv').split('\0').slice(0, -1);
+    // A program without arguments may be in the record's field, instead of its data.
+    const program = ownRecords.get('argv')?.fields[0];
+    const argv = program ? [program] : data('argv').split('\0').slice(0, -1);
     // A process that ended meanwhile, or that another run started to read its version, is no member.
     if (argv.length === 0 || argv.some((word) => /^--?(version|help|h)$/.test(word))) return [];
     // The kernel names a script by its file, so /etc/init.d/etcd looks like etcd while a package is set up.

@@ -221,6 +221,11 @@ describe('parseFacts for etcd processes', () => {
     expect(found).toMatchObject({ pid: 7, user: 'etcd', service: 'etcd', argv, dataDir: expected, startedAt });
   });
 
+  it('reads a program without arguments from the record itself', () => {
+    const [found] = parse('etcdprocess\t7\tetcd\tetcd\t/srv\nargv\t/usr/bin/etcd').etcdProcesses;
+    expect(found?.argv).toEqual(['/usr/bin/etcd']);
+  });
+
   it.each([
     ['"etcd --version"', ['/usr/bin/etcd', '--version']],
     ['a service script named etcd', ['/bin/sh', '/etc/init.d/etcd', 'start']],

@@ -126,7 +126,9 @@ etcd_process() {
     ## The start time is the 20th field after the program's name.
     set -- ${line##*) }
     [ $# -lt 20 ] || { shift 19; say started "$1"; }
-    say argv ''; base64 <"$dir/cmdline"
+    ## The usual program without arguments needs no encoding. `read` succeeds only if there is a line break.
+    ! IFS= read -r line <"$dir/cmdline" || line=
+    case $line in /usr/bin/etcd | /usr/local/bin/etcd) say argv "$line" ;; *) say argv ''; base64 <"$dir/cmdline" ;; esac
     [ ! -r "$dir/environ" ] || report_environment environ
   ) 2>/dev/null
   # A process that ended meanwhile has no arguments, and incomplete facts.
