@@ -25,10 +25,15 @@ os=/etc/os-release
   case $line in ID=* | ID_LIKE=*) distribution="$distribution ${line#*=}" ;; esac
   case $line in ID=* | VERSION_ID=* | PRETTY_NAME=*) say os "${line%%=*}" "${line#*=}" ;; esac
 done <"$os"
-bits=64
-## The byte after "ELF" is 1 in a 32-bit program. A 64-bit kernel may run a 32-bit system.
-{ read -r line </bin/sh; } 2>/dev/null
-case $line in ?ELF"$(printf '\001')"*) bits=32 ;; esac
+bits=64 address=
+## A 64-bit kernel may run a 32-bit system. A shell at an address of more than eight digits has 64 bits. That saves
+## reading the first "line" of its file, which takes thousands of system calls.
+{ IFS=- read -r address rest </proc/self/maps; } 2>/dev/null
+if [ ${#address} -le 8 ]; then
+  ## The byte after "ELF" is 1 in a 32-bit program.
+  { read -r line </bin/sh; } 2>/dev/null
+  case $line in ?ELF"$(printf '\001')"*) bits=32 ;; esac
+fi
 say bits "$bits"
 # On unsupported architectures etcd exits at once, even with --version.
 case $machine-$bits in
