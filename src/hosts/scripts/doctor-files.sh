@@ -151,10 +151,14 @@ data_folder() {
   up=$place
   while [ ! -d "$up" ] && [ -n "$up" ]; do up=${up%/*}; done
   ## The last mount point that contains the folder wins. /proc/mounts writes a blank as \040.
-  while IFS=' ' read -r source point type rest; do
+  ## `read` would take single bytes, and a host with containers has hundreds of lines.
+  IFS=$NL
+  for row in $(cat /proc/mounts); do
+    IFS=' '; set -- $row; source=$1 point=$2 type=$3
     while [ "$point" != "${point#*\\040}" ]; do point="${point%%\\040*} ${point#*\\040}"; done
     case $place/ in "${point%/}"/*) found=$type device=$source ;; esac
-  done </proc/mounts
+  done
+  IFS=" $TAB$NL"
   disks=$disks${up:-/}$TAB${device-}$NL
   [ -z "$inside" ] || found=$(stat -f -c %T "${up:-/}" 2>/dev/null)
   ## Block size, available blocks, total inodes and free inodes.
@@ -165,7 +169,9 @@ data_folder() {
   for entry in "$place"/member/wal/*.wal "$place"/*.wal; do [ -e "$entry" ] && { say wal "$path"; break; }; done
   set -f
   ## The size of the database, and when the folder `member` was created.
-  say space "$path" "$(stat -L -c %s "$place/member/snap/db" 2>/dev/null)" "$(stat -L -c %W "$place/member" 2>/dev/null)"
+  # shellcheck disable=SC2046 # Splits the output into fields.
+  set -- $(stat -L -c '%s %W' "$place/member" "$place/member/snap/db" 2>/dev/null)
+  say space "$path" "$3" "$2"
   [ -n "$user" ] && [ "$me" = 0 ] || return 0
   find "$place/member" -xdev ! -user "$user" 2>/dev/null |
     if read -r entry; then say alien "$path" "$path${entry#"$place"}" "$(stat -c '%U' "$entry")"; fi
