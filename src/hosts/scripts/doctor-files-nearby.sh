@@ -4,18 +4,28 @@
 
 ## `searched` lists the folders done so far, and `budget` is the number of files that may still be reported.
 searched= budget=@SEARCHED@
+## `has_key`: true if the file in `path` has a private key. Usually `examine_all` has searched it already.
+has_key() {
+  ! has_line "$without_key" "$path" || return 1
+  has_line "$with_pem" "$path" || head -c @FILE@ "$path" 2>/dev/null | grep -q 'PRIVATE KEY'
+}
 # report_files PATH...
 report_files() {
   # A larger folder is a system's store.
   [ $# -le @NEARBY@ ] || return 0
   ## These paths are the host's, so the variables that locate a file in a container are cleared.
-  inside= from=
+  inside= from= chosen=
   for path; do
     case $path in *"$NL"* | *"$TAB"*) continue ;; esac
     ## Skips a file that the caller has asked for by name: it is reported anyway.
     case $questions in *"${NL}public$TAB$path$TAB"* | *"${NL}key$TAB$path$TAB"*) continue ;; esac
     [ -f "$path" ] && [ $((budget -= 1)) -ge 0 ] || continue
-    if head -c @FILE@ "$path" 2>/dev/null | grep -q 'PRIVATE KEY'; then say nearby "$path" key; key_file; else say nearby "$path" public; public_file; fi
+    chosen=$chosen$NL$path
+  done
+  examine_all "$chosen" "$chosen"
+  IFS=$NL; set -- $chosen; IFS=" $TAB$NL"
+  for path; do
+    if has_key; then say nearby "$path" key; key_file; else say nearby "$path" public; public_file; fi
   done
 }
 # search_folder FOLDER [PATTERN]: once for each folder.
