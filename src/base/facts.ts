@@ -306,4 +306,6 @@ export interface FactQuestions {
   upgrades?: true;
   /** Also reports what starts etcd on a host without a profile: units, scripts, pods, containers and their settings files. */
   discover?: true;
+  /** Ends the report after `names`, `routes` and `reverse`, for a caller that has the other facts already. */
+  onlyLookups?: true;
 }

@@ -47,6 +47,14 @@ describe.each(shells())('gatherFacts under $name', ({ name: shell, use }) => {
     expect(facts.reverse).toEqual({ '127.0.0.1': expect.arrayContaining(['localhost']), '192.0.2.7': [] });
   });
 
+  it('ends the report after the lookups if only those are wanted', async () => {
+    const questions = { names: ['localhost'], routes: ['127.0.0.1'], reverse: ['127.0.0.1'], mounts: ['/'] };
+    const whole = await gatherFacts(local(), questions);
+    const facts = await gatherFacts(local(), { ...questions, onlyLookups: true });
+    const { resolves, sources, reverse, init } = whole;
+    expect(facts).toMatchObject({ resolves, sources, reverse, init, etcd: undefined, mounts: [] });
+  });
+
   it('follows links to a folder on a disk that is not mounted, and ends a loop of links', async () => {
     for (const [link = '', target = ''] of [
       ['to-disk', 'via'],

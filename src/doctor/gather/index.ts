@@ -253,7 +253,7 @@ async function gatherMoreNames(
   const questions = buildFollowUpQuestions(facts, members);
   if (questions === undefined) return;
   await runCheck(name, t`DNS names on the host`, async (until) => {
-    const more = await gatherFacts(transport, questions, { signal: until });
+    const more = await gatherFacts(transport, { ...questions, onlyLookups: true }, { signal: until });
     facts.resolves = { ...facts.resolves, ...more.resolves };
     facts.sources = { ...facts.sources, ...more.sources };
     facts.blockedRoutes = { ...facts.blockedRoutes, ...more.blockedRoutes };

@@ -65,6 +65,13 @@ else say init other; fi
 
 . ./facts-hardware-addresses.sh
 . ./facts-hardware-sources.sh
+. ./name-lookups.sh
+if [ -n "$asked_onlyLookups" ]; then
+  start_lookups
+  wait
+  say end ''
+  exit 42
+fi
 
 . ./discovery-processes.sh
 . ./open-database.sh
@@ -241,7 +248,6 @@ for path in $asked_programs; do
   break
 done
 IFS=' '
-. ./name-lookups.sh
 # report_program PATH: the version of a program that a service starts. A script could do anything, so it is not asked.
 report_program() {
   ## `known_exe` is a running etcd whose version, `known_version`, discovery-processes.sh has already read.
@@ -268,13 +274,7 @@ answers=$(
   for path in $launch_programs; do report_program "$path"; done
   IFS=$NL
   for path in $running_programs; do has_line "$launch_programs" "$path" || report_program "$path"; done
-  IFS=$NL
-  for name in $asked_names; do IFS=' '; resolve "$name" & done
-  IFS=$NL
-  ## `hosts_template` is set if cloud-init rewrites /etc/hosts at boot. Then the names are also looked up in DNS alone.
-  for name in ${hosts_template:+$asked_names}; do IFS=' '; resolve_in_dns "$name" & done
-  IFS=$NL
-  for address in $asked_reverse; do IFS=' '; reverse "$address" & done
+  start_lookups
   wait
 )
 [ -z "$etcd" ] || say etcd "$etcd"

@@ -35,3 +35,13 @@ reverse() {
   has nslookup && $within nslookup "$1" 2>/dev/null | sed -n 's/.*name = *//p' |
     while read -r name; do say reverse "$1" "$name"; done
 }
+## `start_lookups`: starts every lookup that was asked for in the background. The caller waits for them.
+start_lookups() {
+  IFS=$NL
+  for name in $asked_names; do IFS=' '; resolve "$name" & done
+  IFS=$NL
+  ## `hosts_template` is set if cloud-init rewrites /etc/hosts at boot. Then the names are also looked up in DNS alone.
+  for name in ${hosts_template:+$asked_names}; do IFS=' '; resolve_in_dns "$name" & done
+  IFS=$NL
+  for address in $asked_reverse; do IFS=' '; reverse "$address" & done
+}
