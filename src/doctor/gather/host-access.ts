@@ -58,13 +58,15 @@ export function findHostAccess(member: MemberEvidence, context: HostContext): Ho
   const pairArguments = certificate && key ? ['-cert', certificate.path, '-key', key.path] : [];
   // -cert takes only the first certificate of its file.
   if (certificate && certificate.certificates.length > 1) pairArguments.push('-cert_chain', certificate.path);
+  // The server is not verified, and parsing the system's CAs would take most of openssl's time.
+  const tlsArguments = ['-no-CAfile', ...pairArguments];
   return {
     caPem: ca && toCertificatePem(...readCertificates(ca, member.name)),
     open({ url, host, port }, alpn) {
       // A route says at which address the host reaches a name or address from inside the member's container.
       const address = findRoute(member, url)?.address ?? (isWildcardAddress(host) ? '127.0.0.1' : host);
       // The script's first four arguments name an account. Empty ones keep root.
-      const args = ['', '', '', '', '-connect', `${formatUrlHost(address)}:${port}`, '-alpn', alpn, ...pairArguments];
+      const args = ['', '', '', '', '-connect', `${formatUrlHost(address)}:${port}`, '-alpn', alpn, ...tlsArguments];
       return openPipe(transport, TLS_PIPE_SCRIPT, { args, privileged: true, signal, label: t`test the client` }).socket;
     },
   };
