@@ -18,6 +18,9 @@ list_variable_names() { { tr '\n\0' ' \n' <"$1/environ"; } 2>/dev/null | sed -n 
 printf '@etcd-wizard-facts\n'
 for dir in $(grep -lsE "$programs" /proc/[0-9]*/cmdline | head -n 500); do
   dir=${dir%/cmdline}
+  ## This script has the pattern in its arguments, and so have its sudo and the search, which has ended by now.
+  case ${dir##*/} in "$$" | "$PPID") continue ;; esac
+  [ -d "$dir" ] || continue
   parent=$(read_parent "$dir")
   ## `root` stays empty unless the process has another root folder, as in a container.
   root=
