@@ -12,6 +12,8 @@ export interface TlsRequest {
   /** The client's files. `ca` is included only if the client's library uses it to complete its own chain. */
   files: ClientTest['files'];
   account: ClientAccount;
+  /** The client's library does not complete its chain, so openssl need not parse the system's CAs, which is slow. */
+  skipsSystemCas?: boolean;
 }
 
 export interface Channel {

@@ -110,9 +110,10 @@ export async function sendRequests(host: ClientHost, client: Client, { endpoint,
     key,
     ...(client.config.program.limits.completesChain && ca?.text && isPermitted(ca) && { ca }),
   };
+  const identity = { files, account: client.account, skipsSystemCas: !client.config.program.limits.completesChain };
   const open = async (alpn: TlsRequest['alpn']): Promise<Channel> =>
     address.secure
-      ? host.connect({ ...address, name: endpoint.name ?? address.host, alpn, files, account: client.account })
+      ? host.connect({ ...address, name: endpoint.name ?? address.host, alpn, ...identity })
       : { socket: await host.dial(address.host, address.port), readFailure: async () => '' };
   const requestHttp = (path: string, body?: string) =>
     open('http/1.1')

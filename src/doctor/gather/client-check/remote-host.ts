@@ -37,6 +37,8 @@ export class HostScripts {
   readonly transport: Transport;
   readonly #signal: AbortSignal;
   readonly #services = new ServiceFinder(this);
+  /** Several checks ask for the owner of the client's file, and each answer takes a sudo call. */
+  readonly #owners = new Map<string, ReturnType<ClientHost['findOwner']>>();
   #isPrivileged = true;
   #memberUrls: Promise<string[]> | undefined;
 
@@ -69,6 +71,19 @@ export class HostScripts {
 
   findLaunch(file: string): Promise<ClientUse['launch']> {
     return this.#services.findLaunch(file);
+  }
+
+  findOwner(path: string): ReturnType<ClientHost['findOwner']> {
+    const owner = this.#owners.get(path) ?? this.#readOwner(path);
+    this.#owners.set(path, owner);
+    return owner;
+  }
+
+  async #readOwner(path: string): ReturnType<ClientHost['findOwner']> {
+    const { stdout } = await this.transport.exec(OWNER_SCRIPT, { ...this.options, args: [path] });
+    const [mode = '', uid, name] = stdout.toString().trim().split(' ');
+    // stat prints UNKNOWN for an owner without an account on the host.
+    return { owner: name === 'UNKNOWN' ? uid : name, mode: Number.parseInt(mode, 8) };
   }
 
   listMemberUrls(): Promise<string[]> {
@@ -160,12 +175,7 @@ export async function openRemoteHost(transport: Transport, signal: AbortSignal, 
     getSudo: (owner) => (transport.label.startsWith(`${owner}@`) ? '' : (toRootCommands(transport, [''])[0] ?? '')),
     findUse: (config, path) => scripts.findUse(config, path),
     findLaunch: (path) => scripts.findLaunch(path),
-    async findOwner(path) {
-      const { stdout } = await transport.exec(OWNER_SCRIPT, { ...scripts.options, args: [path] });
-      const [mode = '', uid, name] = stdout.toString().trim().split(' ');
-      // stat prints UNKNOWN for an owner without an account on the host.
-      return { owner: name === 'UNKNOWN' ? uid : name, mode: Number.parseInt(mode, 8) };
-    },
+    findOwner: (path) => scripts.findOwner(path),
     findValue: (name) => scripts.findValue(name),
     findIds: (user) => scripts.findIds(user),
     readFiles: (paths, account) => scripts.readFiles(paths, account),
@@ -210,7 +220,8 @@ export async function openRemoteHost(transport: Transport, signal: AbortSignal, 
   };
 }
 
-function listOpensslArguments({ host, port, name, alpn, files: { ca, certificate, key } }: TlsRequest): string[] {
+function listOpensslArguments({ host, port, name, alpn, files, skipsSystemCas }: TlsRequest): string[] {
+  const { ca, certificate, key } = files;
   const options = {
     '-connect': `${host.includes(':') ? `[${host}]` : host}:${port}`,
     '-alpn': alpn,
@@ -221,5 +232,6 @@ function listOpensslArguments({ host, port, name, alpn, files: { ca, certificate
     '-key': key?.path,
     '-CAfile': ca?.path,
   };
-  return Object.entries(options).flatMap(([option, value]) => (value ? [option, value] : []));
+  const words = Object.entries(options).flatMap(([option, value]) => (value ? [option, value] : []));
+  return skipsSystemCas ? [...words, '-no-CAfile'] : words;
 }
