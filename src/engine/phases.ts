@@ -68,6 +68,8 @@ export async function runPhases(runOfAllHosts: Run): Promise<RoundResult> {
   if (!(await confirm(options, plan))) return { outcome: 'declined', plan, summary: [t`Nothing was changed.`] };
   // The hosts that this run has changed. They decide whether an error means "failed" or "partly applied".
   const touched = new Set<string>();
+  const { announceSetup } = await import('./apply/announce.ts');
+  announceSetup(options.service, run.members, plan);
   try {
     return await withLocks({ ...options, transports }, async (signal, guardedTransports, locks) => {
       // Another run may have changed the hosts before the lock was taken.

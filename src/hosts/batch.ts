@@ -62,10 +62,14 @@ interface Step extends Record<Stream, PassThrough> {
 const getFrame = ({ loadedScript }: AnnouncedScript): Buffer =>
   loadedScript === undefined ? Buffer.of() : scriptThenInput(loadedScript);
 
+export const isSameScript = (a: AnnouncedScript, b: AnnouncedScript): boolean =>
+  a.script === b.script && a.loadedScript === b.loadedScript && a.firstArg === b.firstArg;
+
 /** True if the command runs that script, and fits into a request. */
 export function isCommandOf(announced: AnnouncedScript, script: string, options: ExecOptions): boolean {
   const { args = [], input = Buffer.of() } = options;
   if (script !== announced.script || !Buffer.isBuffer(input)) return false;
+  if (announced.firstArg !== undefined && args[0] !== announced.firstArg) return false;
   if (args.some((arg) => arg.includes('\n'))) return false;
   const frame = getFrame(announced);
   return frame.equals(input.subarray(0, frame.length));
@@ -132,7 +136,9 @@ export class Batch {
       clearTimeout(this.#idleTimer);
       // The first request is preceded by batch.sh itself.
       if (this.#isBeforeFirstRequest) this.#send(scriptThenInput(this.#renderBatchScript()));
-      this.#send(Buffer.concat([Buffer.from(`${requestLines.join('\n')}\n`), data]));
+      this.#send(Buffer.from(`${requestLines.join('\n')}\n`));
+      // Not concatenated: a release archive would be copied for every host.
+      this.#send(data);
       this.#remaining.delete(announced);
       if (!this.#acceptsRequests) this.end();
       return this.#beginStep(options, false);

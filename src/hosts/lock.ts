@@ -9,7 +9,7 @@ import BOOT from './scripts/boot.sh';
 import { scriptThenInput } from './scripts/boot.ts';
 import LOCK_SCRIPT from './scripts/lock.sh';
 import { KEEP_LOCK, LOCK_LOST, LOCK_PATH } from './scripts/lock.ts';
-import type { Transport } from './transport.ts';
+import type { AnnouncedScript, Transport } from './transport.ts';
 
 export interface LockOptions {
   cluster: string;
@@ -123,9 +123,18 @@ export async function takeLock(transport: Transport, options: LockOptions): Prom
   };
 }
 
+/** A refresh matches neither: in a shared sudo call, it would wait behind a long script until the lock is stale. */
+const TAKE: AnnouncedScript = { script: BOOT, loadedScript: LOCK_SCRIPT, firstArg: 'take' };
+const RELEASE: AnnouncedScript = { ...TAKE, firstArg: 'release' };
+
+const guardScript = (each: AnnouncedScript): AnnouncedScript => ({ ...each, script: KEEP_LOCK + each.script });
+
 /** Lets {@link HeldLock.release} share a sudo call with the scripts before it. */
-export const announceRelease = (transport: Transport): void =>
-  transport.announce?.([{ script: BOOT, loadedScript: LOCK_SCRIPT }]);
+export const announceRelease = (transport: Transport): void => transport.announce?.([RELEASE]);
+
+/** Lets {@link takeLock} share a sudo call with scripts that will run on {@link HeldLock.transport}, and the release. */
+export const announceLock = (transport: Transport, scripts: readonly AnnouncedScript[]): void =>
+  transport.announce?.([TAKE, ...scripts.map(guardScript), RELEASE]);
 
 /**
  * Wraps a transport so that the host checks the lock before each script. A controller that was suspended would not know
@@ -151,7 +160,7 @@ const guardTransport = (transport: Transport, lock: readonly string[], refresh: 
     if (result.code === LOCK_LOST) await refresh();
     return result;
   },
-  announce: (scripts) => transport.announce?.(scripts.map((each) => ({ ...each, script: KEEP_LOCK + each.script }))),
+  announce: (scripts) => transport.announce?.(scripts.map(guardScript)),
   dial: (...wanted) => transport.dial(...wanted),
   close: () => transport.close(),
 });

@@ -10,7 +10,7 @@ import { createInterruptedError, WizardError } from '../base/errors.ts';
 import type { Privilege } from '../base/facts.ts';
 import { t } from '../base/language.ts';
 import { formatPasswordId } from './auth.ts';
-import { Batch, isCommandOf } from './batch.ts';
+import { Batch, isCommandOf, isSameScript } from './batch.ts';
 import { ChannelRefused, type SshConnection } from './channel.ts';
 import { type RunningCommand, runCommand } from './command.ts';
 import { fitCommand } from './command-size.ts';
@@ -121,9 +121,7 @@ export class SshTransport implements Transport {
   announce(scripts: readonly AnnouncedScript[]): void {
     if (this.privilege !== 'sudo-password') return;
     const known = [...this.#announced, ...(this.#batch?.remaining ?? [])];
-    for (const each of scripts)
-      if (!known.some(({ script, loadedScript }) => script === each.script && loadedScript === each.loadedScript))
-        this.#announced.push(each);
+    this.#announced.push(...scripts.filter((script) => !known.some((each) => isSameScript(each, script))));
   }
 
   async dial(

@@ -46,6 +46,8 @@ export interface AnnouncedScript {
   script: string;
   /** If `script` is the loader boot.sh: the script that it will read from its input. */
   loadedScript?: string;
+  /** Tells apart the uses of one script. Default: any arguments match. */
+  firstArg?: string;
 }
 
 export interface Transport {

@@ -18,6 +18,7 @@ it('a setup announces its neighboring steps before it runs them, so that they sh
   onTestFinished(() => void vi.restoreAllMocks());
   await cluster.expectRun('replay lab --accept-new-host-keys --yes', 0, 'lab is healthy');
   expect(shared.sort()).toEqual([
+    'acquire the lock',
     'benchmark the disk',
     'install files',
     'record the settings',

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { ChannelRefused, type SshConnection } from '../../src/hosts/channel.ts';
 import { createLocalConnection } from '../../src/hosts/local.ts';
-import { takeLock } from '../../src/hosts/lock.ts';
+import { announceLock, takeLock } from '../../src/hosts/lock.ts';
 import { PromptQueue } from '../../src/hosts/prompter.ts';
 import BOOT from '../../src/hosts/scripts/boot.sh';
 import { scriptThenInput } from '../../src/hosts/scripts/boot.ts';
@@ -104,6 +104,19 @@ describe('announced scripts', () => {
     await lock.transport.exec(steal, options);
     await expect(lock.transport.exec(write, options)).rejects.toMatchObject({ code: 'locked' });
     expect([existsSync(`${path}.written`), listAttempts()]).toEqual([false, ['right']]);
+  });
+
+  it('share it with taking and releasing the lock, but do not hold up its refresh', async () => {
+    const { transport, listAttempts } = open([]);
+    const path = join(folder, 'held');
+    const script = 'echo begun; until [ -e "$1.go" ]; do sleep 0.01; done';
+    announceLock(transport, [{ script }]);
+    const lock = await takeLock(transport, { cluster: 'a', owner: 'b', staleAfterMs: 9000, path });
+    const onLine = () => void lock.refresh().then(() => writeFileSync(`${path}.go`, ''));
+    await lock.transport.exec(script, { args: [path], privileged: true, onLine });
+    await lock.release();
+    // One check for the refresh, and one for all the rest.
+    expect([existsSync(path), listAttempts()]).toEqual([false, ['right', 'right']]);
   });
 
   it('name the interrupted step, and begin no other', async () => {

@@ -3,15 +3,20 @@
  * saves time.
  */
 
+import { announceFacts } from '../../hosts/facts.ts';
+import { announceLock } from '../../hosts/lock.ts';
 import BOOT from '../../hosts/scripts/boot.sh';
 import DISK_SCRIPT from '../../hosts/scripts/disk.sh';
 import { PUT_SCRIPT } from '../../hosts/scripts/put.ts';
-import type { AnnouncedScript } from '../../hosts/transport.ts';
-import type { Turn } from '../../plan/rounds.ts';
-import type { Action } from '../../plan/types.ts';
+import type { AnnouncedScript, Transport } from '../../hosts/transport.ts';
+import { listTurns, type Turn } from '../../plan/rounds.ts';
+import type { Action, Plan } from '../../plan/types.ts';
 import type { ApplyContext } from '../options.ts';
+import WRITE_RECORD from '../write-record.sh';
 import { SWITCH_SCRIPT } from './archive.ts';
+import SEND_SCRIPT from './archive-send.sh';
 import ENSURE_USER from './ensure-user.sh';
+import type { ServiceControl } from './service.ts';
 
 /** The scripts of short steps, by the kind of action. Any other script gets its own sudo call. */
 const SCRIPTS: Partial<Record<Action['kind'], AnnouncedScript>> = {
@@ -21,9 +26,29 @@ const SCRIPTS: Partial<Record<Action['kind'], AnnouncedScript>> = {
   files: { script: BOOT, loadedScript: PUT_SCRIPT },
 };
 
-export function announceSteps({ transports, service }: ApplyContext, { host, steps, start }: Turn): void {
-  const transport = transports.get(host);
-  if (transport?.announce === undefined) return;
-  transport.announce(steps.flatMap(({ kind }) => SCRIPTS[kind] ?? []));
-  if (start) service.announceStart?.(transport);
+function listScripts(service: ServiceControl, transport: Transport, { steps, start }: Turn): AnnouncedScript[] {
+  const script = start && service.getStartScript?.(transport);
+  return [...steps.flatMap(({ kind }) => SCRIPTS[kind] ?? []), ...(script ? [{ script }] : [])];
+}
+
+export function announceSteps({ transports, service }: ApplyContext, turn: Turn): void {
+  const transport = transports.get(turn.host);
+  transport?.announce?.(listScripts(service, transport, turn));
+}
+
+/**
+ * Announces the whole setup of a new cluster, from taking the lock to releasing it. Its hosts work in parallel, so a
+ * root shell rarely waits long enough to end. If it does, the later steps are announced again.
+ */
+export function announceSetup(service: ServiceControl, transports: ReadonlyMap<string, Transport>, plan: Plan): void {
+  if (plan.state !== 'new' || plan.waiting || plan.unfinished) return;
+  for (const turn of listTurns(plan.actions)) {
+    const transport = transports.get(turn.host);
+    const hasStep = (kind: Action['kind']) => turn.steps.some((step) => step.kind === kind);
+    // A package manager gets its own sudo call, and the root shell would end meanwhile.
+    if (transport === undefined || hasStep('install-package') || hasStep('install-tools')) continue;
+    const upload = hasStep('send-archive') ? [{ script: SEND_SCRIPT }] : [];
+    announceLock(transport, [...upload, ...listScripts(service, transport, turn), { script: WRITE_RECORD }]);
+    announceFacts(transport);
+  }
 }

@@ -14,8 +14,8 @@ export interface ServiceControl {
    * @throws WizardError `start` with the last log lines as evidence, `timeout`, `interrupted`
    */
   start(transport: Transport, options: { restart: boolean; timeoutMs: number; signal?: AbortSignal }): Promise<void>;
-  /** Lets the next start or restart share a sudo call with the scripts before it. */
-  announceStart?(transport: Transport): void;
+  /** The script of a start or restart, so that it can share a sudo call with the scripts before it. */
+  getStartScript?(transport: Transport): string;
   stop(transport: Transport, options: { timeoutMs: number; signal?: AbortSignal }): Promise<void>;
   state(transport: Transport): Promise<string>;
   /** The last log lines of the member, oldest first, raw. */
@@ -100,11 +100,8 @@ export function createServiceControl(
         await watching;
       }
     },
-    announceStart(transport) {
-      // Only the script is needed, and it is the same for any verb and timeout.
-      const { script } = findManager(transport).start('start', '0');
-      transport.announce?.([{ script }]);
-    },
+    // The script is the same for any verb and timeout.
+    getStartScript: (transport) => findManager(transport).start('start', '0').script,
     async stop(transport, options) {
       const { stop, progress, reasons } = findManager(transport);
       const { code, stderr } = await run(transport, stop(toSeconds(options.timeoutMs)), options, progress);
