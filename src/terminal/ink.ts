@@ -46,6 +46,8 @@ export interface Terminal {
   repaint(): void;
   /** Absent where there is no clipboard. */
   copy?: ((text: string) => Promise<CopyResult>) | undefined;
+  /** Favors memory over speed until the returned function is called. */
+  saveMemory?(): () => void;
 }
 
 /** For tests and for rendering without a window. */

@@ -4,6 +4,7 @@ import { createElement, type ReactNode, useLayoutEffect } from 'react';
 import { type Capabilities, FRAME_MS } from './capabilities.ts';
 import { copyText } from './clipboard.ts';
 import { Root, renderInk, type Terminal, type WindowSize } from './ink.ts';
+import { saveMemory } from './save-memory.ts';
 import { type CursorPosition, Screen } from './screen.ts';
 
 /** Replaces Ink's output stream and receives one frame with each write. */
@@ -76,6 +77,7 @@ export function renderApp(tree: ReactNode, options: AppOptions): RunningApp {
       frames.flush();
     },
     copy: capabilities.mayHaveClipboard ? (text) => copyText(text, (sequence) => stdout.write(sequence)) : undefined,
+    saveMemory,
   };
   const onResize = () => {
     frames.noteInput();

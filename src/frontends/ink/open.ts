@@ -1,5 +1,4 @@
 /** Opens the Ink front ends. Ink is loaded on the first call, after the terminal was prepared. */
-import { setFlagsFromString } from 'node:v8';
 import type { ExitMessages } from '../../../components/exit-messages.ts';
 import type { AppServices, ExitReport, StartAt } from '../../../components/services.ts';
 import { assertWasmFits } from '../../base/memory.ts';
@@ -38,8 +37,6 @@ export async function openApp(
  * @param interval in milliseconds
  */
 export async function openHealthPane(io: InkIo, source: HealthSource, interval: number): Promise<PaneEnd> {
-  // The pane may run for days on small machines. This keeps the heap small, which saves about 20 MB.
-  setFlagsFromString('--optimize-for-size');
   const { capabilities, renderHealthPane } = await loadInk(io);
   return renderHealthPane(io, capabilities, source, interval);
 }
