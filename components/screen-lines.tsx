@@ -20,19 +20,28 @@ export function Lines({ lines }: { lines: readonly Line[] }): ReactNode {
   );
 }
 
+const hasSameStyle = (one: Span, other: Span): boolean =>
+  one.role === other.role && one.bold === other.bold && one.isInverse === other.isInverse;
+
 const isSameSpan = (one: Span, other: Span | undefined): boolean =>
-  one.text === other?.text && one.role === other.role && one.bold === other.bold && one.isInverse === other.isInverse;
+  one.text === other?.text && hasSameStyle(one, other);
+
+/** Joins neighbors of the same style, such as a table's cells and their padding, because Ink's work grows with each span. */
+function joinSpans(spans: readonly Span[]): Span[] {
+  const joined: Span[] = [];
+  for (const each of spans) {
+    const last = joined.at(-1);
+    if (last !== undefined && hasSameStyle(last, each)) joined.splice(-1, 1, { ...last, text: last.text + each.text });
+    else joined.push(each);
+  }
+  return joined;
+}
 
 /** Lines are rebuilt for every frame, so a row is compared by its content. */
 const Row = memo(
   ({ spans, unicode }: { spans: readonly Span[]; unicode: boolean }) => (
     <Text wrap="truncate-end">
-      {spans.length === 0
-        ? ' '
-        : spans.map((part, index) => (
-            // biome-ignore lint/suspicious/noArrayIndexKey: a span has no identity besides its position
-            <StyledSpan key={`${index}:${part.role}`} span={part} unicode={unicode} />
-          ))}
+      {spans.length === 0 ? ' ' : joinSpans(spans).map((part, index) => renderSpan(part, index, unicode))}
     </Text>
   ),
   (before, after) =>
@@ -55,16 +64,18 @@ function ScreenReaderLines({ lines }: { lines: readonly Line[] }): ReactNode {
   );
 }
 
-function StyledSpan({ span, unicode }: { span: Span; unicode: boolean }): ReactNode {
-  const { text, role, bold: isBold, isInverse } = span;
+function renderSpan({ text, role, bold: isBold, isInverse }: Span, index: number, hasUnicode: boolean): ReactNode {
+  const shownText = hasUnicode ? text : toAscii(text);
+  if (role === undefined && !isBold && !isInverse) return shownText;
   return (
     <Text
+      key={`${index}:${role}`}
       color={role === undefined || role === 'dim' ? undefined : COLORS[role]}
       dimColor={role === 'dim'}
       bold={isBold}
       inverse={isInverse}
     >
-      {unicode ? text : toAscii(text)}
+      {shownText}
     </Text>
   );
 }
