@@ -120,9 +120,13 @@ writeFileSync(
 );
 const doctor = await run(['doctor', '--explain', log], /certificate/);
 await run(['doctor', profile, '--json'], /"findings":/);
+const health = [
+  ...(await run(['health', profile, '--once', '--json'], /"state":/)),
+  ...(await run(['health', '--endpoints', `http://127.0.0.1:${clientPort}`, '--once', '--json'], /"state":/)),
+];
 rmSync(home, { recursive: true });
 if (options.includes('--list'))
-  await new Promise((done) => stdout.write(JSON.stringify({ app, doctor, commands }), done));
+  await new Promise((done) => stdout.write(JSON.stringify({ app, doctor, commands, health }), done));
 else {
   for (const [part, script] of scripts) {
     const output = join(folder, `${part}.${process.version}-${process.arch}`);
