@@ -75,6 +75,9 @@ export function isCommandOf(announced: AnnouncedScript, script: string, options:
   return frame.equals(input.subarray(0, frame.length));
 }
 
+/** Passes on each buffer as it is. A byte stream would join them, and so copy a release archive for every host. */
+const createInput = (): PassThrough => new PassThrough({ objectMode: true });
+
 export class Batch {
   readonly #host: string;
   readonly #scripts: readonly AnnouncedScript[];
@@ -90,7 +93,7 @@ export class Batch {
   readonly #stop = new AbortController();
   readonly #sentInput: Buffer[] = [];
   readonly #options: ExecOptions = { input: () => this.#input, signal: this.#stop.signal, timeoutMs: CALL_TIMEOUT_MS };
-  #input = new PassThrough();
+  #input = createInput();
   #callResult: Promise<ExecResult> | undefined;
   #currentStep: Step | undefined;
   #idleTimer: NodeJS.Timeout | undefined;
@@ -137,7 +140,6 @@ export class Batch {
       // The first request is preceded by batch.sh itself.
       if (this.#isBeforeFirstRequest) this.#send(scriptThenInput(this.#renderBatchScript()));
       this.#send(Buffer.from(`${requestLines.join('\n')}\n`));
-      // Not concatenated: a release archive would be copied for every host.
       this.#send(data);
       this.#remaining.delete(announced);
       if (!this.#acceptsRequests) this.end();
@@ -208,7 +210,7 @@ export class Batch {
   #attach({ stdout, stderr }: RunningCommand): void {
     // This may be a second attempt after a refused channel, which ran nothing but may have consumed input. So all input
     // is sent again.
-    this.#input = new PassThrough();
+    this.#input = createInput();
     for (const bytes of this.#sentInput) this.#input.write(bytes);
     if (!this.#acceptsRequests) this.#input.end();
     forEachLine(stdout, (line) => this.#receive(line, 'stdout'));
