@@ -128,7 +128,8 @@ key_file() {
     *label*) printf %s "$kept" | while read -r what text; do say "$what" "$path" "$text"; done ;;
     *) case $(head_of "$place") in 3082????020103*) say kind "$path" pkcs12 ;; 30*) say kind "$path" der ;; esac ;;
   esac
-  case $kept in *'PRIVATE KEY'*) has openssl || return 0 ;; *) return 0 ;; esac
+  ## PEM without a private key has no public key to report. A file without PEM may be a key in DER.
+  case $marks in '' | *'PRIVATE KEY'*) has openssl || return 0 ;; *) return 0 ;; esac
   say publickey "$path"
   openssl pkey -in "$place" -passin pass: -pubout -outform DER 2>/dev/null | base64
 }
