@@ -86,7 +86,7 @@ export async function defaultPath(runs: number, { isPiLike = false }: SetupOptio
   return [
     timeRow('baseline: the by-hand script with the archive', script),
     timeRow('**new cluster of three, from the release archive**', wizard),
-    ratioRow('… against that script', wizard, script, isPiLike ? undefined : 0.8),
+    ratioRow('… against that script', wizard, script, isPiLike ? undefined : 0.65),
     previousRow(wizard, previous),
     ...(isPiLike ? [] : [await countChecks()]),
     { what: '… peak memory', measured: `${Math.round((peakKb * 1024) / 1e6)} MB` },
