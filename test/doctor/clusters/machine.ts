@@ -42,6 +42,11 @@ export const MACHINE: ClusterCase[] = [
   ['proved disk-error', 'a read-only mount of the data directory', crashesWithDataDir({ readOnly: true })],
   [
     'proved disk-error',
+    'a read-only mount that fails the write test',
+    crashesWithDataDir({ readOnly: true, denied: '/var/lib/etcd (mode 0700, etcd:etcd)' }),
+  ],
+  [
+    'proved disk-error',
     'etcd logged that it is read-only',
     all(crashesWithDataDir({ readOnly: true }), COULD_NOT_WRITE),
   ],

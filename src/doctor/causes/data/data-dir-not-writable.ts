@@ -54,11 +54,12 @@ const OTHERS_CAN_CREATE = 0o003;
  */
 const detectUnwritableDataDir = forEachMember(({ name, process, notRunning, facts, dataDir }) => {
   if (dataDir?.exists !== true) return undefined;
-  const { path, denied, owner, mode } = dataDir;
+  const { path, denied, owner, mode, readOnly } = dataDir;
   const values = { path, file: path };
   const user = process?.user ?? facts?.etcdProcesses.find((each) => each.dataDir === path)?.user;
-  // `denied` is the result of a real access test on the host, as the service user.
-  if (denied !== undefined)
+  // `denied` is the result of a real access test on the host, as the service user. On a read-only file system it fails
+  // whatever the owner and mode are, and `disk-error` reports that.
+  if (denied !== undefined && !readOnly)
     return {
       text: t`${user ?? notRunning?.user ?? t`etcd’s user`} cannot write to ${path} on ${name}: ${denied}.`,
       values,
