@@ -197,6 +197,15 @@ describe.each(shells())('the doctor’s file script under $name', ({ use }) => {
     }
   });
 
+  it('reads the public half of a key that follows a long chain', async () => {
+    const path = join(folder, 'long-chain');
+    const read = (name: string) => readFileSync(join(folder, name), 'utf8');
+    writeFileSync(path, read('cert.pem').repeat(70) + read('key.pem'));
+    const { output } = await examine([`key\t${path}`]);
+    expect(output).toContain(`publickey\t${path}`);
+    expect(secretsOf(output)).toEqual([]);
+  });
+
   it('sends only the public half of a key', async () => {
     const publicKey = execFileSync('/usr/bin/openssl', [
       'pkey',
