@@ -1,8 +1,9 @@
 /** Writing files so that a full disk or a power cut leaves the old or the new one. */
+import { execFileSync } from 'node:child_process';
 import { chmodSync, mkdtempSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { appendLine, prepareFolder, writeAtomic } from '../../src/state/files.ts';
+import { appendLine, prepareFolder, readIfExists, writeAtomic } from '../../src/state/files.ts';
 import { createFolder } from '../create-folder.ts';
 import { fakeDisk } from './fake-disk.ts';
 
@@ -13,6 +14,13 @@ beforeEach(() => {
 });
 const at = (name: string) => join(folder, name);
 const modeOf = (name: string) => (statSync(at(name)).mode & 0o777).toString(8);
+
+it('refuses to read a pipe, which would wait for a writer', async () => {
+  execFileSync('mkfifo', [at('pipe')]);
+  writeFileSync(at('file'), 'text');
+  await expect(readIfExists(at('pipe'))).rejects.toMatchObject({ code: 'state' });
+  expect([await readIfExists(at('file')), await readIfExists(at('missing'))]).toEqual(['text', undefined]);
+});
 
 describe('writeAtomic', () => {
   it('flushes the file and then its folder, and gives it its mode whatever the umask', async () => {
