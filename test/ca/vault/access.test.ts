@@ -201,6 +201,6 @@ it('lets the doctor give a program its own client only if a person can enter the
   const loaded = { ...(await openProfile(fakeIo(cluster.path), PROFILE)), stored: true };
   const choose = (ask?: () => Promise<undefined>) =>
     chooseClient({ files: {} } as never, 'app', loaded, { state: cluster.state, ask });
-  expect(await choose(async () => undefined)).toMatchObject({ name: 'app', isNew: true });
-  expect(await choose()).toMatchObject({ name: 'root', isNew: false });
+  expect(await choose(async () => undefined)).toMatchObject({ name: 'app', isMissingFromProfile: true });
+  expect(await choose()).toMatchObject({ name: 'root', isMissingFromProfile: false });
 });
