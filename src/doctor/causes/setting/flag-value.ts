@@ -275,8 +275,8 @@ export const flagValue: Cause = {
         /tracing (?:sampling|config)/,
         'unknown key "',
         /max-(?:wals|snapshots) must/,
-        // A member logs "failed to convert response" if a peer without quorum answers its question about a downgrade.
-        /(?<!failed to convert response: )strconv\.Parse\w{2,6}: parsing(?!.{0,200}expecting ID)/,
+        // A member logs the two excluded messages if a peer without quorum answers its question about a downgrade.
+        /(?<!(?:convert response|downgrade enabled status): )strconv\.Parse\w{2,6}: parsing(?!.{0,200}expecting ID)/,
         /cannot bind both --(?:client-listen|listen-client)-urls/,
         /unknown log (?:format|level)/,
         /unknown log-output|'--log-output=.{1,80} are incompatible|--logger=capnslog supports only 1 value/,
