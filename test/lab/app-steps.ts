@@ -22,7 +22,7 @@ export async function enterSudoPassword(screen: Screen): Promise<void> {
 }
 
 /** From the end of the first run: runs the examples that the shell prints, and goes to the home screen. */
-export async function expectWorkingShell(screen: Screen): Promise<void> {
+export async function expectWorkingShell(screen: Screen, state = '● healthy'): Promise<void> {
   await screen.shows(/✓ \S+ is healthy: [\s\S]*e {2}open a shell/, 120_000);
   await screen.press('e');
   await screen.shows(/Type "exit" to leave/);
@@ -30,7 +30,7 @@ export async function expectWorkingShell(screen: Screen): Promise<void> {
   await screen.type(examples.join(' && '));
   await screen.until(/started[\s\S]*^OK\s+greeting\s+hello/m);
   await screen.type('exit');
-  await screen.shows(/● healthy[\s\S]*esc home/);
+  await screen.shows(new RegExp(`${state}[\\s\\S]*esc home`));
   await screen.press('Escape');
   await screen.shows(/New cluster[\s\S]*q quit/);
 }

@@ -193,7 +193,7 @@ describe('names without a DNS server', () => {
     await screen.press('y');
     await screen.shows(/review the rest[\s\S]*y apply/);
     await screen.press('y');
-    await expectWorkingShell(screen);
+    await expectWorkingShell(screen, '▲ healthy over SSH only');
     expect(await lab.host(4).sh('getent hosts pi6.attic.home')).toContain('10.77.0.16');
   });
 
