@@ -1,7 +1,7 @@
 /** Atomic file operations: an interruption leaves the old file or the new one, never a partial one. */
 
 import { randomBytes } from 'node:crypto';
-import { type Dirent, readFileSync, statSync } from 'node:fs';
+import { type Dirent, readFileSync, realpathSync, statSync } from 'node:fs';
 import { appendFile, chmod, mkdir, open, readdir, rename, rm, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { getErrorCode, WizardError } from '../base/errors.ts';
@@ -63,8 +63,10 @@ export async function appendLine(path: string, line: string): Promise<void> {
 export async function readIfExists(path: string): Promise<string | undefined> {
   try {
     const stats = statSync(path, { throwIfNoEntry: false });
-    // Reading a pipe or a terminal would wait forever, and no signal could end that.
-    if (stats?.isFIFO() || stats?.isCharacterDevice()) throw new Error(t`It is not a regular file.`);
+    // Reading a pipe or a terminal would wait forever, and no signal could end that. /dev/null is an empty file: a
+    // masked systemd unit links to it.
+    const isDevice = stats?.isCharacterDevice() && realpathSync(path) !== '/dev/null';
+    if (stats?.isFIFO() || isDevice) throw new Error(t`It is not a regular file.`);
     // A run reads these small files some 200 times, one after another. Through the thread pool, each read waits four
     // times for a core that the SSH connections keep busy.
     return readFileSync(path, 'utf8');

@@ -1,6 +1,6 @@
 /** Writing files so that a full disk or a power cut leaves the old or the new one. */
 import { execFileSync } from 'node:child_process';
-import { chmodSync, mkdtempSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdtempSync, readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { appendLine, prepareFolder, readIfExists, writeAtomic } from '../../src/state/files.ts';
@@ -20,6 +20,12 @@ it('refuses to read a pipe, which would wait for a writer', async () => {
   writeFileSync(at('file'), 'text');
   await expect(readIfExists(at('pipe'))).rejects.toMatchObject({ code: 'state' });
   expect([await readIfExists(at('file')), await readIfExists(at('missing'))]).toEqual(['text', undefined]);
+});
+
+it('reads a masked unit as empty, but refuses another device', async () => {
+  symlinkSync('/dev/null', at('masked.service'));
+  expect(await readIfExists(at('masked.service'))).toBe('');
+  await expect(readIfExists('/dev/zero')).rejects.toMatchObject({ code: 'state' });
 });
 
 describe('writeAtomic', () => {
