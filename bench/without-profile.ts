@@ -1,8 +1,8 @@
-/** The doctor on a healthy cluster and a working client that it has no profile of, against release 1.5.0. */
+/** The doctor on a healthy cluster and a working client that it has no profile of, against 1.5.0 and the previous release. */
 import { join } from 'node:path';
 import { CLI } from '../test/lab/cli.ts';
 import { VERSION_1_5 } from '../test/lab/releases.ts';
-import { requireRelease } from './previous.ts';
+import { findPrevious, previousRow, requireRelease } from './previous.ts';
 import { alternate, type Row, ratioRow, timeRow } from './report.ts';
 import { withSetup } from './setup.ts';
 
@@ -32,11 +32,12 @@ export const withoutProfile = (runs: number): Promise<Row[]> =>
       return run;
     };
     const compare = async (what: string, args: readonly string[]) => {
-      const { present, earlier } = await alternate(runs, {
+      const { present, earlier, previous } = await alternate(runs, {
         present: diagnose(args, CLI),
         earlier: diagnose(args, released),
+        previous: diagnose(args, await findPrevious()),
       });
-      return [timeRow(what, present), ratioRow('… against 1.5.0', present, earlier, 1)];
+      return [timeRow(what, present), ratioRow('… against 1.5.0', present, earlier, 1), previousRow(present, previous)];
     };
     const logins = lab.hosts.flatMap(({ address }) => ['--ssh', `pi@${address}`]);
     const client = ['--client', SCRIPT, '--ssh', `pi@${lab.host(0).address}`];
