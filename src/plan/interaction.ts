@@ -42,9 +42,9 @@ export interface RunContext {
 }
 
 /**
- * Marks password prompts as read-only. A diagnosis uses this, so that a login installs an SSH key only if the user asks
- * for it. Once the user has confirmed that a host was reinstalled, the key is offered as in any run: the host has lost
- * it, and the run that rebuilds the host reuses the password without a prompt.
+ * Marks password prompts as read-only. A diagnosis and an adoption use this, so that a login installs an SSH key only if
+ * the user asks for it. Once the user has confirmed that a host was reinstalled, the key is offered as in any run: the
+ * host has lost it, and the run that rebuilds the host reuses the password without a prompt.
  */
 export function asReadOnly(interaction: Interaction): Interaction {
   let isReinstalled = false;

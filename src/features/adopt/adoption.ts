@@ -15,7 +15,7 @@ import type { CommandIo } from '../../frontends/io.ts';
 import { resolveAddresses } from '../../hosts/resolve.ts';
 import { parseHop } from '../../hosts/ssh-target.ts';
 import { listNoticeableChanges } from '../../plan/adopted.ts';
-import type { Interaction } from '../../plan/interaction.ts';
+import { asReadOnly, type Interaction } from '../../plan/interaction.ts';
 import { signsAfterLogin } from '../../profile/authority.ts';
 import { NAME_RULE, PROFILE_NAME } from '../../profile/names.ts';
 import { parseProfile } from '../../profile/parse.ts';
@@ -50,7 +50,7 @@ export async function readRunningCluster(
 ): Promise<RunningCluster> {
   const { openTransports } = await import('../../hosts/connect.ts');
   const connectOptions = {
-    ...buildConnectOptions(io, interaction, signal, access),
+    ...buildConnectOptions(io, asReadOnly(interaction), signal, access),
     onState: (host: string, phase: string) => {
       if (phase === 'connected') onReading(host);
     },

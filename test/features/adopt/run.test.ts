@@ -7,6 +7,7 @@ import { KEYS } from '../../../src/ca/vault/host-renewal.ts';
 import { createAppServices } from '../../../src/commands/app/services.ts';
 import { RENEWAL } from '../../../src/etcd/host-timers.ts';
 import { LOGIN_FILE } from '../../../src/features/certs/host-renewal/plan.ts';
+import LOGIN_KEY_SCRIPT from '../../../src/hosts/scripts/login-key.sh';
 import { ClusterState } from '../../../src/state/cluster.ts';
 import { CAUTIOUS, fakeIo } from '../../commands/app/fake-io.ts';
 import { makeAuthority } from '../../health/cluster.ts';
@@ -122,6 +123,17 @@ describe('a cluster without TLS', () => {
     await menu('Any cluster host, such as pi@10.0.11.1', '<');
     expect(await menu('Found: 1 member inspected, nothing changed.', loginOf('pi1'), 'y', '<')).not.toContain('Saved');
     await menu('Saved ~/.config/etcd-wizard/profiles/etcd.yaml', loginOf('pi1'), '');
+  });
+
+  it.each([
+    ['installs no SSH key by default', '', false],
+    ['installs the SSH key if the user asks for it', 'y', true],
+  ])('%s after a password login', async (_title, reply, isInstalled) => {
+    await start('pi1');
+    pi1.acceptsLogin = ({ method }) => method === 'password';
+    const answer = vi.spyOn(pi1, 'answer');
+    await cluster.expectRun(ADOPT, 0, 'Use an SSH key', typing('correct-horse', reply));
+    expect(answer.mock.calls.some(([{ script }]) => script === LOGIN_KEY_SCRIPT)).toBe(isInstalled);
   });
 
   it('is read for the app from logins that are typed in one field', async () => {
