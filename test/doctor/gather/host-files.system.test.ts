@@ -257,6 +257,26 @@ describe.each(shells())('the doctor’s file script under $name', ({ use }) => {
       expect((await examine(['user\tnobody-here', `public\t${at('cert.pem')}`])).found.missingUser).toBe('nobody-here');
     },
   );
+
+  it.skipIf(process.getuid?.() !== 0).each([
+    ['root', ['.old/readable', 'named.p12', 'own']],
+    ['nobody', ['.old/readable', 'named.p12']],
+  ])('lists the keys that only a closed folder of %s protects from the service user', async (owner, names) => {
+    const closed = temporary();
+    onTestFinished(() => rmSync(closed, { recursive: true }));
+    const install = (name: string, ...options: string[]) =>
+      execFileSync('/usr/bin/install', ['-D', ...options, join(folder, 'key.pem'), join(closed, name)]);
+    install('.old/readable', '-m', '644');
+    install('own', '-m', '600', '-o', 'nobody');
+    install('private', '-m', '600');
+    writeFileSync(join(closed, 'named.p12'), 'binary', { mode: 0o644 });
+    writeFileSync(join(closed, 'notes'), 'no secret', { mode: 0o644 });
+    execFileSync('/bin/chown', [owner, closed]);
+    chmodSync(closed, 0o600);
+    const path = join(closed, 'private');
+    const { blockedBy } = buildKeyFile((await examine(['user\tnobody', `key\t${path}`])).found, path);
+    expect(blockedBy?.keys?.toSorted()).toEqual(names.map((name) => join(closed, name)));
+  });
 });
 
 it.each([
