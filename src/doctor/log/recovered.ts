@@ -73,7 +73,9 @@ const MAX_LATE_PROBES = 4;
  * only the journal's time, which may be in another zone.
  */
 export function hasServedSince(line: LogLine, lines: readonly LogLine[]): boolean {
-  const { host, at, lastAt = at } = line;
+  const { host, at, count } = line;
+  // A pasted log keeps only the first time of a repeated line, which does not show that the crashes have ended.
+  const lastAt = line.lastAt ?? (count === 1 ? at : undefined);
   if (lastAt === undefined) return false;
   const serving = listServing(lines).filter((each) => each.host === host && (each.at ?? 0) > lastAt);
   const last = serving.at(-1);
