@@ -26,7 +26,9 @@ const MAY_BE_UP: readonly OtherMember['state'][] = ['serving', 'unseen', 'unreac
  */
 function canOthersFormQuorum({ members, otherMembers = [] }: Evidence): boolean {
   const possible = otherMembers.filter(({ state }) => MAY_BE_UP.includes(state));
-  return possible.length >= getQuorum(members.length + otherMembers.length);
+  // A member whose login failed, and that has no sample, is among `otherMembers` too.
+  const inspected = members.filter(({ sshError, sample }) => sshError === undefined || sample !== undefined);
+  return possible.length >= getQuorum(inspected.length + otherMembers.length);
 }
 
 export const evaluateQuorum = memoize((evidence: Evidence): QuorumVerdict => {

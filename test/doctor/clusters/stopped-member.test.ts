@@ -44,17 +44,26 @@ it('puts a member’s crash before a timeout that another member logged earlier'
   expect(ids[0]).toBe('database-damaged');
 });
 
+const serves = (time: string) =>
+  `Jan 01 ${time} pi1 etcd[6]: {"level":"info","ts":"2027-01-01T${time}Z","msg":"ready to serve client requests"}`;
+const EXPIRED = `Jan 04 10:00:00 pi1 etcd[6]: {"level":"warn","ts":"2027-01-04T10:00:00Z","msg":"rejected connection","remote-addr":"10.0.0.2:4000","error":"x509: certificate has expired or is not yet valid: current time 2027-01-04T10:00:00Z is after 2027-01-03T10:00:00Z"}`;
+const explain = (text: string) =>
+  explainText(text, { now: Date.parse('2027-01-05') }).diagnosis.findings.map(({ id }) => id);
+
 it.each([
   ['03:00:09', false],
   ['02:59:09', true],
 ])('with a start at %s, puts a crash at 03:00 before a later fault: %s', (time, isFirst) => {
   const crash = 'Jan 01 03:00:00 pi1 etcd[5]: fatal error: runtime: out of memory';
-  const start = `Jan 01 ${time} pi1 etcd[6]: {"level":"info","ts":"2027-01-01T${time}Z","msg":"ready to serve client requests"}`;
-  const expired = `Jan 04 10:00:00 pi1 etcd[6]: {"level":"warn","ts":"2027-01-04T10:00:00Z","msg":"rejected connection","remote-addr":"10.0.0.2:4000","error":"x509: certificate has expired or is not yet valid: current time 2027-01-04T10:00:00Z is after 2027-01-03T10:00:00Z"}`;
-  const text = [...[crash, start].sort(), expired].join('\n');
-  const ids = explainText(text, { now: Date.parse('2027-01-05') }).diagnosis.findings.map(({ id }) => id);
+  const ids = explain([...[crash, serves(time)].sort(), EXPIRED].join('\n'));
   expect(ids.toSorted()).toEqual(['certificate-expired', 'out-of-memory']);
   expect(ids[0] === 'out-of-memory').toBe(isFirst);
+});
+
+it('puts a crash first if it came again after a start', () => {
+  const crash = 'pi1 etcd[5]: fatal error: runtime: out of memory';
+  const text = [`Jan 01 03:00:00 ${crash}`, serves('03:00:09'), EXPIRED, `Jan 04 11:00:00 ${crash}`].join('\n');
+  expect(explain(text)).toEqual(['out-of-memory', 'certificate-expired']);
 });
 
 it.each([
@@ -67,15 +76,18 @@ it.each([
 });
 
 it.each([
-  ['unseen', undefined],
-  ['down', true],
+  ['unseen', undefined, false],
+  ['unseen', undefined, true],
+  ['down', true, false],
 ] as const)(
-  'with only a crashed member’s login, and the others %s, claims a lost quorum: %s',
-  async (state, isClaimed) => {
+  'with only a crashed member’s login, and the others %s, claims a lost quorum: %s; another login failed: %s',
+  async (state, isClaimed, hasFailedLogin) => {
     const { diagnosis } = await inspect(({ evidence, pi1 }) => {
       down(evidence, pi1, 1);
       delete pi1.memberList;
       evidence.members = [pi1];
+      const unread = { settings: [], unknownSettings: [], addresses: [], files: {} };
+      if (hasFailedLogin) evidence.members.push({ name: 'pi2', sshError: 'authentication', ...unread });
       evidence.dials = evidence.dials.filter(({ to }) => to === 'pi1');
       evidence.otherMembers = ['pi2', 'pi3'].map((name) => ({ name, state, isListening: false }));
     });
@@ -96,3 +108,15 @@ it.each([true, false])(
     expect(printAnswer(inspection)).not.toContain('sudo systemctl start etcd');
   },
 );
+
+it.each([
+  ['serving', true],
+  ['unreachable', false],
+] as const)('if a member without a login is %s, advises just a start: %s', async (state, isAdvised) => {
+  const { diagnosis } = await inspect(({ evidence, pi2 }) => {
+    down(evidence, pi2);
+    evidence.otherMembers = [{ name: 'pi4', state, isListening: isAdvised }];
+  });
+  const finding = diagnosis.findings.find(({ id }) => id === 'member-down') ?? expect.fail();
+  expect(finding.fix.commands.some((each) => each.includes('systemctl start etcd'))).toBe(isAdvised);
+});

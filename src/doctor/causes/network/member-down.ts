@@ -59,7 +59,7 @@ function adviseStart(
   if (source === 'profile' || !MANAGERS_WITH_START.includes(manager?.kind)) return {};
   // If other members are down too, they may have to start together: a single start would block.
   if (members.some((other) => other.name !== name && other.notRunning !== undefined)) return {};
-  if (otherMembers.some(({ state }) => state === 'down')) return {};
+  if (otherMembers.some(({ state }) => state === 'down' || state === 'unreachable')) return {};
   // The service of K3s, RKE2 or k0s may be active while its etcd is not.
   const mayBeActive = manager?.rancher !== undefined || manager?.kind === 'k0s';
   return {
