@@ -34,8 +34,13 @@ const DECLARING_WORD = /^(?:export|ENV|const|let|var|mut|name|[A-Z][a-z]+)$/;
 const PATH_PREFIX = /[\w)] *[+/] *$|(?:join|resolve|File|get)\([^()]+, *$/i;
 /** A URL, or HOST:PORT. */
 export const ADDRESS = /^(?:https?:\/\/\S|(?:\[[\da-f:]+\]|[\w.-]+):\d{2,5}(?:$|[,;]))/i;
-/** A string with other words before an address or a port: "etcdctl --endpoints=https://kv1", "host=kv1 port=2379". */
-const LONGER_STRING = /[\s=(].*(?:https?:\/\/|\w:2379\b|\bport=)/;
+/**
+ * A string with other words before an endpoint: "kv(url=https://kv1)", "host=kv1 port=2379". A URL without etcd's port
+ * must be assigned or quoted, because a link in a message is no endpoint.
+ */
+const LONGER_STRING = /[="']https?:\/\/|[\s=(].*(?:[\w\]]:2379\b|\bport=)/;
+/** An environment variable that is quoted together with its name, as in a unit or a Compose file. */
+const VARIABLE = /^[A-Z][A-Z\d_]*=\S+$/;
 /** Some programs name the back end in the URL: etcd://kv1:2379, etcd3+https://kv1:2379. */
 const BACKEND = /^etcd\w{0,2}(?:\+(?=https?:)|:\/\/)/;
 export const CERTIFICATE_FILE = /\.(?:pem|crt|cer|cert|key|pk8|p8)$/i;
@@ -128,7 +133,11 @@ class LineScanner {
   }
 
   #read(token: Token): void {
-    const { text } = token;
+    const { mark, text, start } = token;
+    if (mark !== undefined && VARIABLE.test(text)) {
+      scanLine(this.#context, text, start + 1);
+      return;
+    }
     if (isLongerString(token)) {
       this.#scanString(token);
       return;
