@@ -7,7 +7,7 @@ import { findScript } from './pasted-command.ts';
 
 /** The most characters at the start of a paste that are searched. */
 const MAX_SEARCHED = 100_000;
-const USER = /([a-z_][\w.-]{0,31})@/;
+const USER = /(\w[\w.-]{0,31})@/;
 /** The absolute or "~" path in a prompt. Red Hat's prompt has only the last part of the path, which does not match. */
 const FOLDER = /(?:^|[: ])((?:\/|~(?![\w.-]))[^\s#$%>\]]*)/;
 const TOOL = /(?:^|[ /])(?:etcdctl|curl|wget) /;

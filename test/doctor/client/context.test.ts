@@ -88,6 +88,10 @@ describe('a prompt’s account and folder', () => {
   });
 });
 
+it('reads an account that starts with a capital from a prompt', () => {
+  expect(findPastedShell(`Admin@kv1:~$ ${ETCDCTL}`)).toEqual({ user: 'Admin', folder: '~' });
+});
+
 it.each([
   ['sudo python3 app.py', { user: 'pi', folder: '~', hasSudo: true }],
   ['./app.py', { user: 'pi', folder: '~' }],
