@@ -35,11 +35,14 @@ export function copyFiles(test: ClientTest, files: readonly ClientFileEvidence[]
   const { config, sudo } = test;
   const change: ClientChange = {};
   const commands = [createFolder(test)];
+  // Without a setting of its own, the key is in the certificate's file, or beside it as CERTIFICATE.key.
+  const isKeyImplied = config.key === undefined;
+  const needsPair = isKeyImplied && files.some((file) => file === test.files.key);
+  const copied = needsPair ? [...files, test.files.certificate] : files;
   for (const role of FILE_ROLES) {
     const file = test.files[role];
-    if (file === undefined || !files.includes(file)) continue;
-    // Without a setting of its own, the key is in the certificate's file, or beside it as CERTIFICATE.key.
-    const followsCertificate = role === 'key' && config.key === undefined;
+    if (file === undefined || !copied.includes(file)) continue;
+    const followsCertificate = role === 'key' && isKeyImplied;
     if (followsCertificate && file.path === test.files.certificate?.path) continue;
     const copy = followsCertificate ? `${change.certificate}.key` : choosePath(test, COPY_NAMES[role]);
     change[role] = copy;

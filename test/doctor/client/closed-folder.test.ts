@@ -19,10 +19,13 @@ const client = await authority.issue({ role: 'client', commonName: 'app' });
 const server = await authority.issue({ role: 'server', ipAddresses: ['127.0.0.2'] });
 
 /** @param entries what a listing of the folder shows */
-async function findFix(entries: string[], { settings = ETCDCTL, pair = client } = {}) {
+async function findFix(entries: string[], { settings = ETCDCTL, pair = client, readable = '' } = {}) {
   const texts = [authority.caPem, pair.certificatePem, pair.keyPem];
   const blocked = { denied: CLOSED, blockedAt: { path: CLOSED, owner: 'root:root' } };
-  const stored = OWN.map((name, index) => ({ ...fileOf(`${CLOSED}/${name}`, texts[index] ?? ''), ...blocked }));
+  const stored = OWN.map((name, index) => ({
+    ...fileOf(`${CLOSED}/${name}`, texts[index] ?? ''),
+    ...(name !== readable && blocked),
+  }));
   const host = {
     name: 'db1',
     listFolder: async () => entries.map((name) => `${CLOSED}/${name}`),
@@ -68,8 +71,12 @@ describe('a closed folder', () => {
     expect(fix?.change).toEqual({ ca: `${PLACE}/etcd-ca.pem` });
   });
 
-  it('gives HAProxy its key beside the copy of the certificate', async () => {
-    const fix = await findFix([...OWN, 'admin'], { settings: HAPROXY });
-    expect(fix?.change?.key).toBe(`${fix?.change?.certificate}.key`);
-  });
+  it.each(['', 'app.pem'])(
+    'gives HAProxy its key beside the copy of the certificate; readable: %j',
+    async (readable) => {
+      const fix = await findFix([...OWN, 'admin'], { settings: HAPROXY, readable });
+      expect(fix?.change?.certificate).toBeDefined();
+      expect(fix?.change?.key).toBe(`${fix?.change?.certificate}.key`);
+    },
+  );
 });
