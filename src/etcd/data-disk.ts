@@ -69,13 +69,12 @@ export const withoutDiskSettings = (unit: string): string =>
   );
 
 /** Reads the disks that a member waits for from its unit, service script or manifest. */
-export const readDisks = (text: string): string[] => [
-  ...new Set(
-    [...text.matchAll(/(?:mountpoint -q |grep -qF " )(\/\S+)|path: (\/\S+)\/\.etcd-wizard\.disk$/gm)].map(
-      ([, mounted, markerFolder]) => mounted ?? markerFolder ?? '',
-    ),
-  ),
-];
+export function readDisks(text: string): string[] {
+  // A user whose disk has failed may comment out the wait, and the member then runs below the mount point.
+  const activeLines = text.replace(/^[ \t]*[#;].*/gm, '');
+  const waits = activeLines.matchAll(/(?:mountpoint -q |grep -qF " )(\/\S+)|path: (\/\S+)\/\.etcd-wizard\.disk$/gm);
+  return [...new Set([...waits].map(([, mounted, markerFolder]) => mounted ?? markerFolder ?? ''))];
+}
 
 export const isBelow = (path: string, mountPoint: string): boolean =>
   mountPoint === '/' || `${path}/`.startsWith(`${mountPoint}/`);

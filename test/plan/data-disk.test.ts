@@ -34,6 +34,11 @@ describe('the unit of a member with its data on a disk of its own', () => {
     expect(readDisks(renderDiskSettings(['/mnt/data', '/mnt/log']).service)).toEqual(['/mnt/data', '/mnt/log']);
   });
 
+  it('does not wait for a disk whose check the user has commented out', () => {
+    const unit = unitOf(mountData(newWorld(), '/mnt/ssd'));
+    expect(readDisks(unit.replace(/^ExecStartPre=\+/m, '# $&'))).toEqual([]);
+  });
+
   it('changes under a running member without a restart', () => {
     const world = mountData(healthyWorld(), '/mnt/ssd');
     const { actions } = planCluster(world.input);
