@@ -87,7 +87,9 @@ export function DoctorReportScreen(props: DoctorReportProps): ReactNode {
     props.onRetry && { keys: [KEYS.checkAgain], hint: t`check again`, run: props.onRetry },
     { keys: [KEYS.back, 'q'], hint: t`back`, run: props.onBack },
   ]);
-  const warningKeys = useWarningKeys(report, showsAll ? report.details : report.summary, bindings);
+  // The screen's own keys come first, because the command of an unfinished operation also ends a warning.
+  const sections = offerKeys(showsAll ? report.details : report.summary, props);
+  const warningKeys = useWarningKeys(report, sections, bindings);
   useBindings([bindings.map((each) => dropRepeatedHint(each, steps)), warningKeys.bindings], {
     active: !showsCommands && !script.form,
   });
@@ -103,7 +105,7 @@ export function DoctorReportScreen(props: DoctorReportProps): ReactNode {
       head={message !== undefined && [line(' ', accent(message)), BLANK]}
       body={dropClosingBlanks([
         renderContext(report, before, columns),
-        renderFindings(offerKeys(warningKeys.sections, props), props, showsAll, columns),
+        renderFindings(warningKeys.sections, props, showsAll, columns),
         matrices.length > 0 && [BLANK, matrices],
         showsAll && before !== undefined && renderComparison(before, report, columns),
       ])}
