@@ -42,6 +42,10 @@ export class ExitMessages {
     this.#results.push({ cluster, hasSucceeded, exitCode, lines: summary });
   }
 
+  forget(cluster: string): void {
+    this.#results = this.#results.filter((each) => each.cluster !== cluster);
+  }
+
   /** The exit code of the last failed run that no later run has made obsolete, else 0. */
   getExitCode(): number {
     return this.#results.findLast(({ exitCode }) => exitCode !== undefined)?.exitCode ?? EXIT.ok;

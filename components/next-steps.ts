@@ -2,7 +2,6 @@
 import { t } from '../src/base/language.ts';
 import { KIT_KEY } from './common-keys.ts';
 import type { NextStep } from './screens/run-success.ts';
-import type { RunResult } from './services.ts';
 
 /** `id` is the menu entry or page that the key opens. */
 const STEPS: readonly (readonly [id: string, key: string, title: string])[] = [
@@ -16,10 +15,10 @@ const STEPS: readonly (readonly [id: string, key: string, title: string])[] = [
 const ALERTS_STEP = ['notify', 'A', t`get an alert before the certificates expire`] as const;
 
 /** `needsTimerProblem` marks the step that the result screen shows only if the renewal timer could not be set up. */
-export const buildNextSteps = (choose: (id: string, result: RunResult) => void): NextStep[] =>
+export const buildNextSteps = (choose: (id: string) => void): NextStep[] =>
   [ALERTS_STEP, ...STEPS].map(([id, key, title]) => ({
     key,
     title,
     needsTimerProblem: id === ALERTS_STEP[0],
-    run: (result) => choose(id, result),
+    run: () => choose(id),
   }));

@@ -13,8 +13,11 @@ import { startRun, toReplay } from '../start-run.ts';
 import { prepareClone, withDraft, withSavedDraft } from '../wizard-services.ts';
 import { withRecovery } from './recovery.tsx';
 
-export function openWizard(app: Router, services = app.services): void {
+/** @param formerName the name of the profile, if the user has come back from its run to change the answers */
+export function openWizard(app: Router, services = app.services, formerName?: string): void {
   const onSaved = ({ name }: { name: string }, draft: WizardDraft) => {
+    // A renamed profile is gone, so its failed run must not be reported on exit.
+    if (formerName !== undefined && formerName !== name) app.messages.forget(formerName);
     // No cluster page leads to this run, so there is none to go back to.
     app.page = undefined;
     // A user who only saves the profile returns to the home screen. The new cluster is selected there, so that Enter
@@ -67,8 +70,7 @@ export function openRun(app: Router, name: string, requestedOptions: RunOptions 
     draft !== undefined ||
     operation?.kind === 'start-empty' ||
     (appliesProfile && memory.statuses.get(name)?.state === 'new');
-  const openNextStep = (action: string, result: RunResult) => {
-    app.messages.addResult(name, operation, result);
+  const openNextStep = (action: string) => {
     memory.statuses.delete(name);
     app.openAction(action, name);
   };
@@ -82,6 +84,8 @@ export function openRun(app: Router, name: string, requestedOptions: RunOptions 
   const run = withRecovery(app, { name, options }, startRun(services, prompts, name, options));
   const start: typeof run = async (...args) => {
     const result = await run(...args);
+    // The result counts however its screen is left. `pane` is set only for the sandbox, the practice cluster.
+    if (pane === undefined) app.messages.addResult(name, operation, result);
     // A key on the result of an uninstall sets the cluster up again, without the home screen reloading its status.
     if (result.outcome === 'removed') {
       memory.statuses.set(name, { state: 'new', text: t`not set up yet` });
@@ -101,7 +105,7 @@ export function openRun(app: Router, name: string, requestedOptions: RunOptions 
       canChange={draft !== undefined}
       onDone={(result, questionToReopen) =>
         questionToReopen !== undefined && draft !== undefined && !signal.aborted
-          ? openWizard(app, withSavedDraft(services, { ...draft, current: questionToReopen }, name))
+          ? openWizard(app, withSavedDraft(services, { ...draft, current: questionToReopen }, name), name)
           : leaveRun(app, name, options, result)
       }
       onRetry={() => openRun(app, name, options)}
@@ -116,8 +120,6 @@ function leaveRun(app: Router, name: string, options: RunOptions, result: RunRes
   const { outcome } = result;
   // A stale status "new" would keep the cluster's health pane closed.
   if (outcome === 'healthy' || outcome === 'removed') app.memory.statuses.delete(name);
-  // `pane` is set only for a run in the sandbox, the practice cluster on this computer.
-  if (options.pane === undefined) app.messages.addResult(name, options.operation, result);
   if (app.options.signal.aborted) {
     options.pane?.source.close();
     app.exit();

@@ -173,7 +173,7 @@ const renderLogFrame = (view: RunView, log: readonly LogEntry[], prompt: Rows): 
 function buildResultBindings(props: RunScreenProps, result: RunResult): Nested<Binding> {
   const { onDone, next = [] } = props;
   return [
-    listOffered(next, result).map(({ key, title: help, run }) => ({ keys: [key], help, run: () => run(result) })),
+    listOffered(next, result).map(({ key, title: help, run }) => ({ keys: [key], help, run })),
     {
       keys: ['enter', 'q', KEYS.back],
       hint: next.length > 0 && result.outcome !== 'removed' ? t`open cluster` : t`continue`,

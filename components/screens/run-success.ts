@@ -13,7 +13,7 @@ export interface NextStep {
   title: string;
   /** Offered only if the timer for automatic renewal, which the user chose, could not be set up. */
   needsTimerProblem?: boolean;
-  run(result: RunResult): void;
+  run(): void;
 }
 
 export const listOffered = (steps: readonly NextStep[], { outcome, timerProblem }: RunResult): NextStep[] =>

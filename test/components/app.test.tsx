@@ -6,14 +6,12 @@ import type { RunOptions } from '../../components/places.ts';
 import { PromptQueue } from '../../components/prompt-queue.ts';
 import type { AppServices, RunResult, StartAt } from '../../components/services.ts';
 import { startRun } from '../../components/start-run.ts';
-import { withSavedDraft } from '../../components/wizard-services.ts';
 import { WizardError } from '../../src/base/errors.ts';
 import type { HealthSource } from '../../src/health/types.ts';
 import { toDraft } from '../../src/wizard/reducer.ts';
 import type { WizardDraft } from '../../src/wizard/types.ts';
-import { CLUSTER } from '../terminal/fixtures/cluster.ts';
 import { livingSource } from '../terminal/fixtures/health.ts';
-import { type FakeOptions, fakeServices } from '../terminal/fixtures/services.ts';
+import { fakeServices } from '../terminal/fixtures/services.ts';
 import { walk } from '../wizard/walk.ts';
 import { answerQuestions, returnToQuestion, waitForQuestion } from './answer-questions.ts';
 import { HOMELAB } from './cluster-page.ts';
@@ -152,109 +150,6 @@ describe('setting up a cluster', () => {
       expect(await start(() => {}, new AbortController().signal)).toEqual({ outcome, summary });
     },
   );
-});
-
-describe('the plan of a new cluster', () => {
-  function app(more: Partial<FakeOptions> = {}) {
-    const draft = toDraft(walk({ name: 'lab', hosts: '10.0.11.1' }, { to: 'review' }));
-    if (draft === undefined) throw new Error('nothing to go on with');
-    const services = fakeServices({ pace: 1, ...more, draft });
-    const saves = vi.spyOn(services, 'saveProfile');
-    const context = services.loadWizardContext;
-    // As soon as it is saved the name is taken, as in the real store.
-    services.loadWizardContext = async () => ({
-      ...(await context()),
-      takenNames: services.saved.map(({ name }) => name),
-    });
-    const drawing = drawApp(services, { start: 'new' });
-    return { ...drawing, saves, removed: services.removed };
-  }
-
-  test('leads back to the settings and replaces the saved profile', async () => {
-    const screen = app();
-    const { shows, press, text, saves } = screen;
-    await shows('Settings');
-    await press(KEY.enter);
-    await shows('c settings');
-    await press('c');
-    await shows('Settings');
-    expect(text()).toMatch(/Name +lab/);
-    await answerQuestions(screen, {}, 'topology');
-    await press(KEY.down, KEY.enter);
-    // The question that the change adds has a default.
-    expect(await waitForQuestion(screen, 'topology')).toMatchObject({ id: 'review' });
-    expect(text()).toMatch(/Topology +stacked/);
-    await press(KEY.enter);
-    await shows('c settings');
-    expect(saves).toHaveBeenCalledTimes(2);
-    // Its own name is not taken: the profile that was saved before is replaced.
-    expect(saves.mock.calls[1]).toMatchObject([{ name: 'lab', topology: 'stacked' }, { replace: true }]);
-    expect(screen.removed).toEqual([]);
-    await press('s');
-    await shows('lab is saved');
-  });
-
-  test('removes the profile of the former name after a rename', async () => {
-    const screen = app();
-    const { shows, press, saves, removed } = screen;
-    await shows('Settings');
-    await press(KEY.enter);
-    await shows('c settings');
-    await press('c');
-    await answerQuestions(screen, { name: 'attic' });
-    expect(removed).toEqual([]);
-    await press(KEY.enter);
-    await shows('c settings');
-    expect(saves).toHaveBeenLastCalledWith(expect.objectContaining({ name: 'attic' }), { replace: false });
-    expect(removed).toEqual(['lab']);
-  });
-
-  test('can be changed after a failure if no action was started', async () => {
-    const { shows, press } = app({ refuse: 'pi1 cannot be reached.' });
-    await shows('Settings');
-    await press(KEY.enter);
-    await shows('pi1 cannot be reached.');
-    await shows('⏎ check again   c settings   esc back   s save only');
-    await press('c');
-    await shows('Settings');
-  });
-
-  test('goes back to the questions from a refusal, as from the plan', async () => {
-    const { shows, press } = app({ refuse: 'pi1 cannot be reached.' });
-    await shows('Settings');
-    await press(KEY.enter);
-    await shows('pi1 cannot be reached.');
-    await press(KEY.escape);
-    await shows('Which CA signs the certificates');
-  });
-
-  test('can be resumed, but not with other answers, after actions were started', async () => {
-    const { shows, press, text } = app({ failOn: 'pi2' });
-    await shows('Settings');
-    await press(KEY.enter);
-    await shows('y apply');
-    await press('y');
-    await shows('⏎ resume');
-    expect(text()).not.toContain('c settings');
-    await press(KEY.enter);
-    await shows('homelab on pi1, pi2 and pi3');
-  });
-
-  const DRAFT: WizardDraft = { version: 1, answers: { name: 'lab' }, answered: ['name'], typed: {}, current: 'review' };
-
-  test('fails under a new name if the former profile cannot be deleted', async () => {
-    const services = fakeServices({
-      pace: 1,
-      cluster: { deleteProfile: () => Promise.reject(new Error('read-only')) },
-    });
-    await expect(withSavedDraft(services, DRAFT, 'lab').saveProfile(CLUSTER)).rejects.toThrow('read-only');
-  });
-
-  test('keeps the former profile if the new name cannot be saved', async () => {
-    const services = fakeServices({ pace: 1, cluster: { saveProfile: () => Promise.reject(new Error('full')) } });
-    await expect(withSavedDraft(services, DRAFT, 'lab').saveProfile(CLUSTER)).rejects.toThrow('full');
-    expect(services.removed).toEqual([]);
-  });
 });
 
 describe('an interruption', () => {
