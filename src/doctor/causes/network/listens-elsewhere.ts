@@ -108,7 +108,8 @@ function findPublished(lines: readonly LogLine[]): readonly LogLine[] | undefine
 }
 
 const LOOPBACK_TITLE = t`etcd listens only on 127.0.0.1 in its container, so the published port cannot reach it`;
-const LOOPBACK_FIX = t`Start etcd with --listen-client-urls=http://0.0.0.0:2379 (https for TLS) and --advertise-client-urls set to the address clients use. Both are required.`;
+const adviseListeningOnAll = (port = 2379): string =>
+  t`Start etcd with --listen-client-urls=http://0.0.0.0:${port} (https for TLS) and --advertise-client-urls set to the address clients use. Both are required.`;
 const LOOPBACK_EVIDENCE = t`The port is published, but etcd listens on 127.0.0.1 in its container.`;
 
 /**
@@ -127,7 +128,7 @@ const detectPublishedLoopback = forEachDial((dial, evidence) => {
     title: LOOPBACK_TITLE,
     text: LOOPBACK_EVIDENCE,
     instructions: [
-      LOOPBACK_FIX,
+      adviseListeningOnAll(published?.inside),
       t`First make sure that etcd’s data is in a volume, and that the volume and the image stay the same.`,
     ],
     commands: [],
@@ -153,7 +154,7 @@ const detectContainerLoopback: Check = inPastedText(({ lines }) => {
     title: LOOPBACK_TITLE,
     text: [LOOPBACK_EVIDENCE, quoteLine(failed)],
     lines: connectionFailures,
-    instructions: LOOPBACK_FIX,
+    instructions: adviseListeningOnAll(),
   };
 });
 
