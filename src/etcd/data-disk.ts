@@ -68,10 +68,14 @@ export const withoutDiskSettings = (unit: string): string =>
     '',
   );
 
-/** Reads the disks that a member waits for from its unit, service script or manifest. */
+/**
+ * Reads the disks that a member waits for from its unit and drop-ins, its service script or its manifest. A user whose
+ * disk has failed may switch the wait off, and the member then runs below the mount point. Such a wait does not count.
+ */
 export function readDisks(text: string): string[] {
-  // A user whose disk has failed may comment out the wait, and the member then runs below the mount point.
-  const activeLines = text.replace(/^[ \t]*[#;].*/gm, '');
+  // An empty ExecStartPre= discards the commands before it, and the prefix "-" makes systemd ignore a failure.
+  const afterLastReset = text.split(/^[ \t]*ExecStartPre[ \t]*=[ \t]*$/m).at(-1) ?? '';
+  const activeLines = afterLastReset.replace(/^[ \t]*(?:[#;]|ExecStartPre=\+?-).*/gm, '');
   const waits = activeLines.matchAll(/(?:mountpoint -q |grep -qF " )(\/\S+)|path: (\/\S+)\/\.etcd-wizard\.disk$/gm);
   return [...new Set([...waits].map(([, mounted, markerFolder]) => mounted ?? markerFolder ?? ''))];
 }

@@ -16,6 +16,7 @@ const timeout = 900_000;
 const ON_SSD = `${MOUNT_POINT}/etcd`;
 const ON_CARD = '/srv/etcd';
 const PROFILE = '.config/etcd-wizard/profiles/homelab.yaml';
+const DROP_INS = '/etc/systemd/system/etcd.service.d';
 const SERVICE_FILES = '/etc/systemd/system/etcd.service /etc/init.d/etcd /etc/kubernetes/manifests/etcd.yaml';
 
 interface Layout {
@@ -261,6 +262,42 @@ describe.each(LAYOUTS.slice(0, 2))('$members with the data under the mount point
     await home.follow(refused.next[0]);
     const occupied = await home.try('member replace homelab pi2 --yes');
     await home.follow(occupied.next.find((each) => each.includes('--take-over')));
+    await home.expectAllKeys();
+  });
+});
+
+describe('a member whose wait for the disk is switched off by a drop-in', { timeout }, () => {
+  const home = new Homelab({ runtime: 'systemd', members: 1 });
+  beforeAll(async () => {
+    await home.start();
+    await home.ssds[0]?.mount();
+    await runWizard(home.lab, 'replay homelab --yes');
+    await runWizard(home.lab, 'certs export homelab --client root --out root');
+    await home.write();
+    // The user has saved the data of a failing disk, and starts etcd with that copy.
+    await home.lab.host(0).sh(`systemctl stop etcd && cp -a ${ON_SSD} /root/saved`);
+    await home.ssds[0]?.unplug();
+    await home.lab.host(0).sh(`cp -a /root/saved ${ON_SSD} && mkdir -p ${DROP_INS}
+      printf '[Service]\\nExecStartPre=\\n' >${DROP_INS}/override.conf
+      systemctl daemon-reload && systemctl restart etcd`);
+    await home.write();
+  }, timeout);
+  afterAll(() => home.stop());
+
+  it('is not told to mount the disk over its data, and moves the data by the printed steps', async () => {
+    const doctor = await home.try('doctor homelab');
+    expect([doctor.code, doctor.output.includes(MOUNT_POINT)], doctor.output).toEqual([0, true]);
+    const plan = await home.try('plan homelab');
+    expect(listStops(plan), plan.output).toEqual([]);
+    expect(plan.findings.map(({ id }) => id)).toContain('data-under-mount-point');
+
+    await home.setDataDir(ON_CARD);
+    const { findings, output } = await home.try('plan homelab');
+    const steps = findings.find(({ id }) => id === 'data-dir-changed')?.remedy ?? [];
+    expect(steps, output).not.toEqual([]);
+    for (const command of steps.filter((each) => /^(?:ssh|etcd-wizard) /.test(each))) await home.follow(command);
+    await home.write();
+    await home.ssds[0]?.comeBack();
     await home.expectAllKeys();
   });
 });

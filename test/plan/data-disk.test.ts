@@ -34,9 +34,14 @@ describe('the unit of a member with its data on a disk of its own', () => {
     expect(readDisks(renderDiskSettings(['/mnt/data', '/mnt/log']).service)).toEqual(['/mnt/data', '/mnt/log']);
   });
 
-  it('does not wait for a disk whose check the user has commented out', () => {
+  it.each([
+    ['commented out', /^ExecStartPre=\+/m, '# $&', []],
+    ['allowed to fail', /^ExecStartPre=(?=\+)/m, '$&-', []],
+    ['discarded by a drop-in', /$/, '[Service]\nExecStartPre=\n', []],
+    ['kept by a drop-in with another command', /$/, '[Service]\nExecStartPre=-/bin/true\n', ['/mnt/ssd']],
+  ])('waits only as long as its check is in force: %s', (_title, place, edit, disks) => {
     const unit = unitOf(mountData(newWorld(), '/mnt/ssd'));
-    expect(readDisks(unit.replace(/^ExecStartPre=\+/m, '# $&'))).toEqual([]);
+    expect(readDisks(unit.replace(place, edit))).toEqual(disks);
   });
 
   it('changes under a running member without a restart', () => {

@@ -15,16 +15,17 @@ interface MissingDisks {
   isInUse: boolean;
 }
 
-export function findMissingDisks({
-  facts,
-  dataDir,
-  directives = [],
-  process,
-}: MemberEvidence): MissingDisks | undefined {
+/** The mount points that the member's service waits for. */
+function listAwaitedDisks({ facts, directives }: MemberEvidence): string[] {
+  // `directives` are a systemd unit's settings in force. They lack the wait if a drop-in has switched it off.
+  if (directives?.every(({ key }) => key !== 'ExecStartPre')) return [];
+  return Object.values(facts?.files ?? {}).flatMap(({ content = '' }) => readDisks(content));
+}
+
+export function findMissingDisks(member: MemberEvidence): MissingDisks | undefined {
+  const { facts, dataDir, process } = member;
   if (facts === undefined || dataDir?.realPaths === undefined) return undefined;
-  const texts = [...Object.values(facts.files).map(({ content }) => content), ...directives.map(({ value }) => value)];
-  // The mount points that the member's service waits for, according to its files and unit.
-  const awaitedDisks = readDisks(texts.join('\n'));
+  const awaitedDisks = listAwaitedDisks(member);
   const points = listMissingDisks(facts, dataDir.realPaths, awaitedDisks);
   if (points.length === 0) return undefined;
   // A member whose service waits for the disk has never run on files below the mount point: they are an old copy.

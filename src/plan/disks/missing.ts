@@ -9,10 +9,12 @@ import type { PlanInput } from '../input.ts';
 import type { ClusterView, HostView } from '../view.ts';
 
 /** The "guarded" disks: those without which the member's present unit, service script or manifest does not start it. */
-export function listGuardedDisks({ facts: { files }, layout }: HostView): string[] {
+export function listGuardedDisks(view: HostView): string[] {
+  const { facts, layout, runtime } = view;
   // A stopped static pod has its manifest in `waitingFile`, outside the kubelet's folder.
-  const file = files[layout.unitFile ?? layout.confFile] ?? files[layout.waitingFile ?? ''];
-  return readDisks(file?.content ?? '');
+  const file = facts.files[layout.unitFile ?? layout.confFile] ?? facts.files[layout.waitingFile ?? ''];
+  const dropIns = runtime.listOverrides(view).map((path) => facts.files[path]);
+  return readDisks([file, ...dropIns].map((each) => each?.content).join('\n'));
 }
 
 /**

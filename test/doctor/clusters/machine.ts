@@ -1,4 +1,5 @@
 /** Inspected clusters: the host. */
+import { renderDiskSettings } from '../../../src/etcd/data-disk.ts';
 import { down, factsOf, failDials } from './break.ts';
 import {
   all,
@@ -18,7 +19,8 @@ const COULD_NOT_WRITE = logs(
 );
 
 const SSD_MISSING = onSsd({ mounted: ['/'], inFstab: ['/mnt/ssd'] });
-const GUARD = hasUnit('ExecStartPre=+/bin/sh -c \'grep -qF " /mnt/ssd " /proc/1/mounts\'');
+const UNIT = '/etc/systemd/system/etcd.service';
+const WAITING_UNIT = { [UNIT]: { path: UNIT, content: renderDiskSettings(['/mnt/ssd']).service } };
 const WITHOUT_DATA = crashesWithDataDir({ exists: false, hasWal: false });
 
 export const MACHINE: ClusterCase[] = [
@@ -26,7 +28,12 @@ export const MACHINE: ClusterCase[] = [
   [
     'proved disk-missing',
     'the unit waits for a disk, and an old copy lies in its place',
-    all(crashed, GUARD, onSsd({ mounted: ['/'], inFstab: [] })),
+    all(crashed, onSsd({ mounted: ['/'], inFstab: [] }, WAITING_UNIT), hasUnit('ExecStartPre=+/bin/sh')),
+  ],
+  [
+    'proved disk-missing',
+    'a drop-in has switched that wait off, so the data in its place is current',
+    all(crashed, onSsd({ mounted: ['/'], inFstab: ['/mnt/ssd'] }, WAITING_UNIT), hasUnit()),
   ],
   ['proved disk-missing', 'a stopped member has its data under the mount point', all(crashed, SSD_MISSING)],
   ['proved disk-full', 'free space but no inodes', crashesWithDataDir({ freeBytes: 5e9, freeFiles: 0 })],
