@@ -278,7 +278,7 @@ describe('a member whose wait for the disk is switched off by a drop-in', { time
     await home.lab.host(0).sh(`systemctl stop etcd && cp -a ${ON_SSD} /root/saved`);
     await home.ssds[0]?.unplug();
     await home.lab.host(0).sh(`cp -a /root/saved ${ON_SSD} && mkdir -p ${DROP_INS}
-      printf '[Service]\\nExecStartPre=\\n' >${DROP_INS}/override.conf
+      printf '[Service]\\nExecStartPre=\\nExecStartPre=/bin/true\\n' >${DROP_INS}/override.conf
       systemctl daemon-reload && systemctl restart etcd`);
     await home.write();
   }, timeout);

@@ -1,4 +1,5 @@
 /** Selects the limits, user and sandbox settings of a systemd unit. */
+import { readDisks } from '../../etcd/data-disk.ts';
 import type { Directive } from './types.ts';
 
 /** Directives of which only the last value counts (systemd.exec, systemd.resource-control). */
@@ -19,9 +20,16 @@ export function selectDirectives(settings: readonly Directive[]): Directive[] {
     if (proxy !== undefined) directives.push({ key, value: proxy, from });
     const isSingle = SINGLE_VALUE.test(key);
     if (isSingle || (LIST_VALUE.test(key) && value === '')) directives = directives.filter((each) => each.key !== key);
-    // Of a command, only the program is kept.
-    if ((isSingle || LIST_VALUE.test(key)) && value !== '')
-      directives.push({ key, value: key.startsWith('ExecStart') ? (value.split(/\s/)[0] ?? '') : value, from });
+    if ((isSingle || LIST_VALUE.test(key)) && value !== '') directives.push(withoutArguments({ key, value, from }));
   }
   return directives;
+}
+
+/** Of a command, only the program is kept, and the disks that it waits for. */
+function withoutArguments(directive: Directive): Directive {
+  const { key, value } = directive;
+  if (!key.startsWith('ExecStart')) return directive;
+  const [program = ''] = value.split(/\s/);
+  const awaitedDisks = key === 'ExecStartPre' ? readDisks(`${key}=${value}`) : [];
+  return { ...directive, value: program, ...(awaitedDisks.length > 0 && { awaitedDisks }) };
 }

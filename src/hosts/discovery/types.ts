@@ -12,6 +12,8 @@ export interface Directive {
   value: string;
   /** File and line: "/etc/systemd/system/etcd.service.d/10.conf:3". */
   from: string;
+  /** Mount points without which this ExecStartPre= command keeps etcd from starting. */
+  awaitedDisks?: string[];
 }
 
 /** A container's addresses and names on one network. */

@@ -2,6 +2,7 @@
 import type { DialEvidence, MemberEvidence } from '../../../src/doctor/evidence.ts';
 import { parseLine } from '../../../src/doctor/log/read.ts';
 import type { EffectiveSetting } from '../../../src/etcd/effective-settings.ts';
+import { selectDirectives } from '../../../src/hosts/discovery/directives.ts';
 import type { Directive } from '../../../src/hosts/discovery/types.ts';
 import { type CertificateShape, caExtensions, makeCertificate, type TestCertificate } from '../../pki/certificates.ts';
 import { type Break, down, loseQuorum, redial, relist, replaceCertificate, set, withFacts } from './break.ts';
@@ -72,10 +73,12 @@ const DROP_IN = '/etc/systemd/system/etcd.service.d/10.conf';
 /** @param lines of a systemd drop-in */
 export const hasUnit = (...lines: string[]): Break =>
   has({
-    directives: lines.map((line, index) => {
-      const [key = '', value = ''] = line.split('=');
-      return { key, value, from: `${DROP_IN}:${index + 1}` };
-    }),
+    directives: selectDirectives(
+      lines.map((line, index) => {
+        const [key = '', ...value] = line.split('=');
+        return { key, value: value.join('='), from: `${DROP_IN}:${index + 1}` };
+      }),
+    ),
   });
 
 export const sets =

@@ -20,7 +20,8 @@ const COULD_NOT_WRITE = logs(
 
 const SSD_MISSING = onSsd({ mounted: ['/'], inFstab: ['/mnt/ssd'] });
 const UNIT = '/etc/systemd/system/etcd.service';
-const WAITING_UNIT = { [UNIT]: { path: UNIT, content: renderDiskSettings(['/mnt/ssd']).service } };
+const WAIT = renderDiskSettings(['/mnt/ssd']).service.trim();
+const WAITING_UNIT = { [UNIT]: { path: UNIT, content: WAIT } };
 const WITHOUT_DATA = crashesWithDataDir({ exists: false, hasWal: false });
 
 export const MACHINE: ClusterCase[] = [
@@ -28,12 +29,16 @@ export const MACHINE: ClusterCase[] = [
   [
     'proved disk-missing',
     'the unit waits for a disk, and an old copy lies in its place',
-    all(crashed, onSsd({ mounted: ['/'], inFstab: [] }, WAITING_UNIT), hasUnit('ExecStartPre=+/bin/sh')),
+    all(crashed, onSsd({ mounted: ['/'], inFstab: [] }, WAITING_UNIT), hasUnit(WAIT)),
   ],
   [
     'proved disk-missing',
     'a drop-in has switched that wait off, so the data in its place is current',
-    all(crashed, onSsd({ mounted: ['/'], inFstab: ['/mnt/ssd'] }, WAITING_UNIT), hasUnit()),
+    all(
+      crashed,
+      onSsd({ mounted: ['/'], inFstab: ['/mnt/ssd'] }, WAITING_UNIT),
+      hasUnit(WAIT, 'ExecStartPre=', 'ExecStartPre=/bin/true'),
+    ),
   ],
   ['proved disk-missing', 'a stopped member has its data under the mount point', all(crashed, SSD_MISSING)],
   ['proved disk-full', 'free space but no inodes', crashesWithDataDir({ freeBytes: 5e9, freeFiles: 0 })],
