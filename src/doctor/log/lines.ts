@@ -106,6 +106,7 @@ export class LogCollector {
     if (similarLines === undefined) this.#linesByKind.set(kind, [line]);
     else similarLines.push(line);
     this.#occurrences.set(line, [this.#rowNumber]);
+    line.lastRow = this.#rowNumber;
     this.#keptCharacters += line.raw.length + shape.length;
     this.#linesByShape.set(shape, line);
   }
@@ -121,6 +122,7 @@ export class LogCollector {
 
   #repeat(line: LogLine): void {
     line.count++;
+    line.lastRow = this.#rowNumber;
     const rows = this.#occurrences.get(line);
     if (rows !== undefined && rows.push(this.#rowNumber) > MAX_OCCURRENCES) rows.shift();
   }

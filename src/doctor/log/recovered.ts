@@ -73,13 +73,14 @@ const MAX_LATE_PROBES = 4;
  * only the journal's time, which may be in another zone.
  */
 export function hasServedSince(line: LogLine, lines: readonly LogLine[]): boolean {
-  const { host, at, count } = line;
-  // A pasted log keeps only the first time of a repeated line, which does not show that the crashes have ended.
-  const lastAt = line.lastAt ?? (count === 1 ? at : undefined);
+  const { host, at, lastAt = at } = line;
   if (lastAt === undefined) return false;
   const serving = listServing(lines).filter((each) => each.host === host && (each.at ?? 0) > lastAt);
   const last = serving.at(-1);
-  return last !== undefined && lines.indexOf(last) > lines.indexOf(line);
+  if (last === undefined || lines.indexOf(last) < lines.indexOf(line)) return false;
+  // A pasted log keeps only the first time of a repeated line, so its rows must show that the crashes have ended.
+  const isLastTimeKnown = line.count === 1 || line.lastAt !== undefined;
+  return isLastTimeKnown || (last.lastRow ?? 0) > (line.lastRow ?? 0);
 }
 
 const listServing = memoizeByLog((lines) => lines.filter(({ message }) => SERVING.test(message)));

@@ -66,6 +66,14 @@ it('puts a crash first if it came again after a start', () => {
   expect(explain(text)).toEqual(['out-of-memory', 'certificate-expired']);
 });
 
+it.each([0, 5000])('puts a later fault before crashes that have ended, in a log with %i more rows', (count) => {
+  const crashes = ['03:00:00', '03:00:20'].map(
+    (time) => `Jan 01 ${time} pi1 etcd[5]: fatal error: runtime: out of memory`,
+  );
+  const text = [...crashes, serves('03:05:09'), ...Array(count + 1).fill(EXPIRED)].join('\n');
+  expect(explain(text)).toEqual(['certificate-expired', 'out-of-memory']);
+});
+
 it.each([
   [undefined, true],
   [1, false],
