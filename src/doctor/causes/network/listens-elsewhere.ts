@@ -107,6 +107,13 @@ function findPublished(lines: readonly LogLine[]): readonly LogLine[] | undefine
   return rows.some(({ raw }) => COMPOSE_IMAGE.test(raw)) && rows.length > 1 ? rows : undefined;
 }
 
+/** The client port inside the container. Old commands publish both, and then the current one counts. */
+function getPublishedPort(published: readonly LogLine[]): number {
+  const options = ` ${published.map(({ raw }) => raw).join(' ')}`.matchAll(new RegExp(PUBLISHES, 'g'));
+  const ports = [...options].map(({ groups }) => groups?.port);
+  return ports.includes('4001') && !ports.includes('2379') ? 4001 : 2379;
+}
+
 const LOOPBACK_TITLE = t`etcd listens only on 127.0.0.1 in its container, so the published port cannot reach it`;
 const adviseListeningOnAll = (port = 2379): string =>
   t`Start etcd with --listen-client-urls=http://0.0.0.0:${port} (https for TLS) and --advertise-client-urls set to the address clients use. Both are required.`;
@@ -154,7 +161,7 @@ const detectContainerLoopback: Check = inPastedText(({ lines }) => {
     title: LOOPBACK_TITLE,
     text: [LOOPBACK_EVIDENCE, quoteLine(failed)],
     lines: connectionFailures,
-    instructions: adviseListeningOnAll(),
+    instructions: adviseListeningOnAll(getPublishedPort(published)),
   };
 });
 
