@@ -11,6 +11,8 @@ interface Result {
   hasSucceeded: boolean;
   /** Set only if the run failed. */
   exitCode: number | undefined;
+  /** The run failed before it started any action. */
+  isRefusal: boolean;
   /** The run's summary. */
   lines: readonly string[];
 }
@@ -24,8 +26,13 @@ export class ExitMessages {
     this.#errors = [{ error }];
   }
 
-  addResult(cluster: string, operation: AppOperation | undefined, { outcome, summary, error }: RunResult): void {
-    if (outcome === 'declined') return;
+  addResult(cluster: string, operation: AppOperation | undefined, result: RunResult, hasStartedActions: boolean): void {
+    const { outcome, summary, error } = result;
+    if (outcome === 'declined') {
+      // The run got as far as a plan, so what had kept an earlier run from starting is corrected.
+      this.#results = this.#results.filter((each) => each.cluster !== cluster || !each.isRefusal);
+      return;
+    }
     const hasSucceeded = isSuccess(outcome);
     const command = getCommand(operation);
     // An earlier summary may recommend the command that has now succeeded. That line is dropped.
@@ -39,7 +46,8 @@ export class ExitMessages {
       .filter((earlier) => !isObsolete(earlier))
       .map((earlier) => ({ ...earlier, lines: earlier.lines.filter((line) => !recommendsThisRun(line)) }));
     const exitCode = outcome === 'failed' ? (error?.exitCode ?? EXIT.failed) : undefined;
-    this.#results.push({ cluster, hasSucceeded, exitCode, lines: summary });
+    const isRefusal = outcome === 'failed' && !hasStartedActions;
+    this.#results.push({ cluster, hasSucceeded, exitCode, isRefusal, lines: summary });
   }
 
   forget(cluster: string): void {

@@ -82,10 +82,14 @@ export function openRun(app: Router, name: string, requestedOptions: RunOptions 
   const stop = new AbortController();
   app.page = options.returnsTo ?? app.page;
   const run = withRecovery(app, { name, options }, startRun(services, prompts, name, options));
-  const start: typeof run = async (...args) => {
-    const result = await run(...args);
+  const start: typeof run = async (emit, runSignal) => {
+    let hasStartedActions = false;
+    const result = await run((event) => {
+      hasStartedActions ||= event.type === 'action';
+      emit(event);
+    }, runSignal);
     // The result counts however its screen is left. `pane` is set only for the sandbox, the practice cluster.
-    if (pane === undefined) app.messages.addResult(name, operation, result);
+    if (pane === undefined) app.messages.addResult(name, operation, result, hasStartedActions);
     // A key on the result of an uninstall sets the cluster up again, without the home screen reloading its status.
     if (result.outcome === 'removed') {
       memory.statuses.set(name, { state: 'new', text: t`not set up yet` });

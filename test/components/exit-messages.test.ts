@@ -11,6 +11,6 @@ it.each<[RunResult['outcome'][], number]>([
 ])('ends a setup whose runs were %j with %i', (outcomes, code) => {
   const messages = new ExitMessages();
   const error = new WizardError('partly-applied', 'It broke.');
-  for (const outcome of outcomes) messages.addResult('lab', undefined, { outcome, summary: [], error });
+  for (const outcome of outcomes) messages.addResult('lab', undefined, { outcome, summary: [], error }, true);
   expect(messages.getExitCode()).toBe(code);
 });

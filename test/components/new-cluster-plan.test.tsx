@@ -23,7 +23,7 @@ describe('the plan of a new cluster', () => {
       takenNames: services.saved.map(({ name }) => name),
     });
     const drawing = drawApp(services, { start: 'new' });
-    return { ...drawing, saves, removed: services.removed };
+    return { ...drawing, services, saves, removed: services.removed };
   }
 
   test('leads back to the settings and replaces the saved profile', async () => {
@@ -105,6 +105,16 @@ describe('the plan of a new cluster', () => {
 
     test('still reports that failure on exit', async () => {
       expect(await listFailuresOnExit(await failAndReturn())).toHaveLength(1);
+    });
+
+    test('no longer reports it once a plan has appeared', async () => {
+      const screen = await failAndReturn();
+      screen.services.operate = fakeServices({ pace: 1 }).operate;
+      await screen.press(KEY.enter);
+      await screen.shows('y apply');
+      await screen.press('s');
+      await screen.shows('lab is saved');
+      expect(await listFailuresOnExit(screen)).toEqual([]);
     });
 
     test('reports only the run under the new name after a rename', async () => {
