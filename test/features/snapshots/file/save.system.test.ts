@@ -169,11 +169,19 @@ describe.each(versions.filter((version) => binaries.get(version) !== ''))('snaps
     const [name = ''] = await readdir(folder);
     const copy = join(folder, 'copy.db');
     const bytes = await readFile(join(folder, name));
-    await writeFile(copy, bytes);
-    await truncate(copy, bytes.length - 512);
+    // Only the checksum can reveal a changed value.
+    const damaged = Buffer.from(bytes);
+    damaged.write('y', bytes.indexOf('x'.repeat(100)));
+    await writeFile(copy, damaged);
     await expect(inspectSnapshotFile(copy)).rejects.toMatchObject({
       code: 'bad-input',
       why: expect.stringContaining('checksum does not match'),
+    });
+    // This cut leaves a plausible size. Whether it hits a page that is read depends on the timing of etcd's commits.
+    await writeFile(copy, bytes.subarray(0, -512));
+    await expect(inspectSnapshotFile(copy)).rejects.toMatchObject({
+      code: 'bad-input',
+      why: expect.stringMatching(/checksum does not match|pages are inconsistent/),
     });
     await truncate(copy, 5000);
     await expect(inspectSnapshotFile(copy)).rejects.toMatchObject({ why: expect.stringContaining('truncated') });
