@@ -70,7 +70,7 @@ function dialsLoopbackOnlyPort({ target = '', remote = '' }: LogLine, lines: rea
 /** A command that starts an etcd container. The official images add no listen URL. */
 const RUNS_ETCD = /\b(?:docker|podman|nerdctl)\b.* (?:run|create)\b.*\betcd\b/;
 /** An option that publishes the client port (2379, formerly 4001) or all ports (-P). */
-const PUBLISHES = /(?:\s(?:-p|--publish)[= ]?|^-\s+)["']?(?:[\d.]+:)?(?:\d+:)?(?<port>2379|4001)\b|\s-P\s/;
+const PUBLISHES = /(?:\s(?:-p|--publish)[= ]?|^-\s+)["']?(?:\S{1,80}:)?(?<port>2379|4001)\b|\s-P\s/;
 const COMPOSE_IMAGE = /^image:\s*\S*\betcd\b/;
 /**
  * Signs that the container is reachable after all: a listen URL beyond loopback, Bitnami's image (which sets one), or
