@@ -3,7 +3,7 @@
 import { groupBy } from '../../base/group.ts';
 import type { Cause, RuleMatch } from '../causes/types.ts';
 import type { Evidence, LogLine } from '../evidence.ts';
-import { hasServedSince } from '../log/recovered.ts';
+import { mayBePastCrash } from '../log/recovered.ts';
 import { isFatalLine } from '../queries.ts';
 import type { Finding } from '../types.ts';
 import { addEvidence, CERTAINTY_ORDER, findCause, isHarmless, leadsDirectlyTo } from './finding.ts';
@@ -83,9 +83,9 @@ export function sortCauses(
   fatal: ReadonlySet<string>,
   log: readonly LogLine[],
 ): Cause[] {
-  // A fatal line outranks other lines, unless the member has recovered from it.
+  // A fatal line outranks other lines, unless the member may have recovered from it.
   const hasStoppedMember = ({ lines = [] }: RuleMatch): boolean =>
-    lines.some((line) => isFatalLine(line) && !hasServedSince(line, log));
+    lines.some((line) => isFatalLine(line) && !mayBePastCrash(line, log));
   const byId = groupBy(matches, ({ id }) => id);
   const weighMatch = (match: RuleMatch): number => {
     if (hasStoppedMember(match)) return 2;

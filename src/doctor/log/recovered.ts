@@ -69,20 +69,18 @@ const ROWS_BEFORE_STOP = 20;
 const MAX_LATE_PROBES = 4;
 
 /**
- * Whether the member served again after this line. Both the order of the lines and their times must show it, because a crash has
- * only the journal's time, which may be in another zone.
+ * Whether this line is a crash of Go's runtime that may be over, because the member served after its last occurrence or
+ * the order of the rows is unknown. A restart often cures such a crash, as when memory ran out. etcd's own fatal
+ * messages and panics do not count here: they usually return at each start, and the line that shows a member serving
+ * may come from another member's log in the same paste.
  */
-export function hasServedSince(line: LogLine, lines: readonly LogLine[]): boolean {
-  const { host, at, lastAt = at } = line;
-  if (lastAt === undefined) return false;
-  const serving = listServing(lines).filter((each) => each.host === host && (each.at ?? 0) > lastAt);
-  const last = serving.at(-1);
-  if (last === undefined || lines.indexOf(last) < lines.indexOf(line)) return false;
-  // A pasted log keeps only the first time of a repeated line, so its rows must show that the crashes have ended.
-  const isLastTimeKnown = line.count === 1 || line.lastAt !== undefined;
-  return isLastTimeKnown || (last.lastRow ?? 0) > (line.lastRow ?? 0);
+export function mayBePastCrash({ host, message, lastRow = 0 }: LogLine, lines: readonly LogLine[]): boolean {
+  if (!message.startsWith('fatal error: ')) return false;
+  const hasServedSince = listServing(lines).some((each) => each.host === host && (each.lastRow ?? 0) > lastRow);
+  return hasServedSince || hasUnknownOrder(lines);
 }
 
+const hasUnknownOrder = memoizeByLog(isOutOfOrder);
 const listServing = memoizeByLog((lines) => lines.filter(({ message }) => SERVING.test(message)));
 
 /** @param getRows returns the numbers of the rows in which a line occurs, in order */

@@ -74,6 +74,29 @@ it.each([0, 5000])('puts a later fault before crashes that have ended, in a log 
   expect(explain(text)).toEqual(['certificate-expired', 'out-of-memory']);
 });
 
+const OUT_OF_MEMORY = 'Jan 01 03:00:00 pi1 etcd[5]: fatal error: runtime: out of memory';
+
+it('puts a later fault before a crash between two starts', () => {
+  const text = [serves('02:00:09'), OUT_OF_MEMORY, serves('03:05:09'), EXPIRED].join('\n');
+  expect(explain(text)).toEqual(['certificate-expired', 'out-of-memory']);
+});
+
+it('puts a later fault before an ended crash in a log that has the newest line first', () => {
+  const starts = serves('03:05:00').replace('ready to serve client requests', 'starting an etcd server');
+  const text = [EXPIRED, serves('03:05:09'), starts, OUT_OF_MEMORY].join('\n');
+  expect(explain(text)).toEqual(['certificate-expired', 'out-of-memory']);
+});
+
+it('puts a member’s panic first although another member in the same paste serves', () => {
+  const panics = ['00', '03'].map(
+    (second) =>
+      `{"level":"panic","ts":"2027-01-01T03:00:${second}Z","msg":"failed to recover v3 backend from snapshot","error":"failed to find database snapshot file (snap: snapshot file doesn't exist)"}`,
+  );
+  const otherLog = [serves('03:00:09'), EXPIRED].map((line) => line.slice(line.indexOf('{')));
+  const ids = explain(['$ docker logs etcd1', ...panics, '$ docker logs etcd2', ...otherLog].join('\n'));
+  expect(ids).toEqual(['database-damaged', 'certificate-expired']);
+});
+
 it.each([
   [undefined, true],
   [1, false],
