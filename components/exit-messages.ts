@@ -8,10 +8,12 @@ import type { ExitReport, RunResult } from './services.ts';
 
 interface Result {
   cluster: string;
+  /** A run without an operation applies the profile, and so counts as `settings`. */
+  kind: AppOperation['kind'];
   hasSucceeded: boolean;
   /** Set only if the run failed. */
   exitCode: number | undefined;
-  /** The run failed before it started any action. */
+  /** The run failed before it started any action, and takes the place of no run that had started one. */
   isRefusal: boolean;
   /** The run's summary. */
   lines: readonly string[];
@@ -28,9 +30,12 @@ export class ExitMessages {
 
   addResult(cluster: string, operation: AppOperation | undefined, result: RunResult, hasStartedActions: boolean): void {
     const { outcome, summary, error } = result;
+    const kind = operation?.kind ?? 'settings';
     if (outcome === 'declined') {
-      // The run got as far as a plan, so what had kept an earlier run from starting is corrected.
-      this.#results = this.#results.filter((each) => each.cluster !== cluster || !each.isRefusal);
+      // The run got as far as a plan, so what had kept the same operation from starting is corrected.
+      const isCorrected = (earlier: Result) =>
+        earlier.cluster === cluster && earlier.kind === kind && earlier.isRefusal;
+      this.#results = this.#results.filter((earlier) => !isCorrected(earlier));
       return;
     }
     const hasSucceeded = isSuccess(outcome);
@@ -41,13 +46,14 @@ export class ExitMessages {
     // Any new result replaces the cluster's earlier failures. Removing the cluster also drops its successes.
     const isObsolete = (earlier: Result) =>
       earlier.cluster === cluster && (outcome === 'removed' || !earlier.hasSucceeded);
+    const followsUnfinishedRun = this.#results.some((earlier) => isObsolete(earlier) && !earlier.isRefusal);
     this.#errors = [];
     this.#results = this.#results
       .filter((earlier) => !isObsolete(earlier))
       .map((earlier) => ({ ...earlier, lines: earlier.lines.filter((line) => !recommendsThisRun(line)) }));
     const exitCode = outcome === 'failed' ? (error?.exitCode ?? EXIT.failed) : undefined;
-    const isRefusal = outcome === 'failed' && !hasStartedActions;
-    this.#results.push({ cluster, hasSucceeded, exitCode, isRefusal, lines: summary });
+    const isRefusal = outcome === 'failed' && !hasStartedActions && !followsUnfinishedRun;
+    this.#results.push({ cluster, kind, hasSucceeded, exitCode, isRefusal, lines: summary });
   }
 
   forget(cluster: string): void {

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { ExitMessages } from '../../components/exit-messages.ts';
+import type { AppOperation } from '../../components/operations.ts';
 import type { RunResult } from '../../components/services.ts';
 import { WizardError } from '../../src/base/errors.ts';
 
@@ -13,4 +14,26 @@ it.each<[RunResult['outcome'][], number]>([
   const error = new WizardError('partly-applied', 'It broke.');
   for (const outcome of outcomes) messages.addResult('lab', undefined, { outcome, summary: [], error }, true);
   expect(messages.getExitCode()).toBe(code);
+});
+
+const REFUSAL: RunResult = { outcome: 'failed', summary: ['Port 2379 is in use.'] };
+const DECLINED: RunResult = { outcome: 'declined', summary: [] };
+
+it.each<[string, AppOperation | undefined, number]>([
+  ['the same operation', undefined, 0],
+  ['the same setup with other settings', { kind: 'settings', apply: (file) => file }, 0],
+  ['another operation', { kind: 'uninstall' }, 1],
+])('after a refusal and a declined plan of %s, ends with the right code', (_title, operation, code) => {
+  const messages = new ExitMessages();
+  messages.addResult('lab', undefined, REFUSAL, false);
+  messages.addResult('lab', operation, DECLINED, false);
+  expect(messages.getExitCode()).toBe(code);
+});
+
+it('still fails if hosts were changed before a refusal and a declined plan', () => {
+  const messages = new ExitMessages();
+  messages.addResult('lab', undefined, { outcome: 'failed', summary: ['pi2 did not start.'] }, true);
+  messages.addResult('lab', undefined, REFUSAL, false);
+  messages.addResult('lab', undefined, DECLINED, false);
+  expect(messages.getExitCode()).toBe(1);
 });
