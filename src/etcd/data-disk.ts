@@ -46,13 +46,16 @@ export function renderDiskSettings(disks: readonly string[]): { unit: string; se
   };
 }
 
-/** OpenRC does not retry a failed start, so the script itself waits for the disk. */
+/**
+ * OpenRC does not retry a failed start, so the script itself waits for the disk. The exit code of `mount` proves
+ * nothing: with `nofail` in fstab, it is 0 although the disk is absent.
+ */
 export const renderDiskWait = (disks: readonly string[]): string =>
   disks
     .map(
       (disk) => `	# The data is on a disk of its own, which may be late.
 	tries=0
-	until mountpoint -q ${disk} || mount ${disk} 2>/dev/null; do
+	until mountpoint -q ${disk} || { mount ${disk} 2>/dev/null; mountpoint -q ${disk}; }; do
 		tries=$((tries + 1))
 		[ "$tries" -lt 30 ] || { eerror "${disk} is not mounted, and etcd does not start without its data"; return 1; }
 		sleep 1

@@ -301,3 +301,31 @@ describe('a member whose wait for the disk is switched off by a drop-in', { time
     await home.expectAllKeys();
   });
 });
+
+describe('a member under OpenRC with an old copy of its data below the mount point', { timeout }, () => {
+  const home = new Homelab({ runtime: 'openrc', members: 1 });
+  beforeAll(async () => {
+    await home.start();
+    await home.ssds[0]?.mount();
+    await runWizard(home.lab, 'replay homelab --yes');
+    await runWizard(home.lab, 'certs export homelab --client root --out root');
+    await home.lab.host(0).sh(`cp -a ${ON_SSD} /root/saved`);
+    await home.write();
+    await home.ssds[0]?.unplug();
+    await home.lab.host(0).sh(`cp -a /root/saved ${ON_SSD} && sync`);
+  }, timeout);
+  afterAll(() => home.stop());
+
+  it('does not start without a disk that has nofail in fstab, and has every key once it is back', async () => {
+    await home.ssds[0]?.unplug();
+    const hasGivenUp = async () => /stopped/.test(await home.lab.host(0).sh('rc-service etcd status 2>&1; true'));
+    await waitFor('the end of the wait at boot', hasGivenUp, 60_000);
+    await expect(home.lab.host(0).sh('rc-service etcd start')).rejects.toThrow(`${MOUNT_POINT} is not mounted`);
+
+    const [mount, replay] = (await home.try('replay homelab --yes')).next;
+    await home.ssds[0]?.plugIn();
+    await home.follow(mount);
+    await home.follow(replay);
+    await home.expectAllKeys();
+  });
+});

@@ -54,7 +54,7 @@ describe('members under OpenRC', () => {
     factsOf(built, 'pi3').init = 'openrc';
     const { actions } = planCluster(mountData(built, '/mnt/ssd').input);
     expect(JSON.stringify(actions.find(({ id }) => id === 'files:pi3'))).toContain(
-      'until mountpoint -q /mnt/ssd || mount',
+      'until mountpoint -q /mnt/ssd || { mount',
     );
   });
 
