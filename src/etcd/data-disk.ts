@@ -71,16 +71,18 @@ export const withoutDiskSettings = (unit: string): string =>
     '',
   );
 
+/** Our checks for a disk in a command or script, and the same use of `mountpoint` in one that the user wrote. */
+const MOUNT_CHECK = /(?:mountpoint (?:-q |--quiet )?["']?|grep -qF " )((?:\/[\w.@+-]+)+)/g;
+const MARKER_VOLUME = /path: (\/\S+)\/\.etcd-wizard\.disk$/gm;
+
 /**
- * Reads the disks that a member waits for from its unit and drop-ins, its service script or its manifest. A user whose
- * disk has failed may switch the wait off, and the member then runs below the mount point. Such a wait does not count.
+ * Reads the disks that a member waits for from a command of its unit, its service script or its manifest. A user whose
+ * disk has failed may comment the wait out, and the member then runs below the mount point. Such a wait does not count.
  */
 export function readDisks(text: string): string[] {
-  // An empty ExecStartPre= discards the commands before it, and the prefix "-" makes systemd ignore a failure.
-  const afterLastReset = text.split(/^[ \t]*ExecStartPre[ \t]*=[ \t]*$/m).at(-1) ?? '';
-  const activeLines = afterLastReset.replace(/^[ \t]*(?:[#;]|ExecStartPre=\+?-).*/gm, '');
-  const waits = activeLines.matchAll(/(?:mountpoint -q |grep -qF " )(\/\S+)|path: (\/\S+)\/\.etcd-wizard\.disk$/gm);
-  return [...new Set([...waits].map(([, mounted, markerFolder]) => mounted ?? markerFolder ?? ''))];
+  const activeLines = text.replace(/^[ \t]*#.*/gm, '');
+  const waits = [...activeLines.matchAll(MOUNT_CHECK), ...activeLines.matchAll(MARKER_VOLUME)];
+  return unique(waits.map(([, disk = '']) => disk));
 }
 
 export const isBelow = (path: string, mountPoint: string): boolean =>

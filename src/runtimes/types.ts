@@ -47,6 +47,8 @@ export interface Runtime {
   isShared(host: RuntimeHost): boolean;
   /** Files that the wizard did not write and that change how the service starts etcd, such as drop-ins. */
   listOverrides(host: RuntimeHost): string[];
+  /** The mount points without which etcd does not start. @param texts the unit, script or manifest, then its overrides */
+  readAwaitedDisks(texts: readonly { path: string; text: string }[]): string[];
   /** How the next start would run etcd, given these files. Several if the agent may pick any of them. */
   listLaunches(host: RuntimeHost, texts: HostTexts): Launch[];
   /** What `uninstall` does besides stopping the member: steps first, then files to move aside. */

@@ -56,7 +56,7 @@ it.each<[string, Change[], Plan, string[]]>([
 describe('the folder that a restore leaves behind', () => {
   const lacksDisk = on('pi2', { mountPoints: { mounted: ['/'], inFstab: [OLD, '/mnt/log'] } });
   const waitsForDisk = on('pi2', ({ files }) => {
-    (files[UNIT] ?? expect.fail()).content += renderDiskSettings([OLD]).service;
+    (files[UNIT] ?? expect.fail()).content += `[Service]\n${renderDiskSettings([OLD]).service}`;
   });
   const hasLogDisk = rewritten('pi2', CONF, /$/, 'ETCD_WAL_DIR="/mnt/log"\n');
 

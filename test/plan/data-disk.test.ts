@@ -34,16 +34,6 @@ describe('the unit of a member with its data on a disk of its own', () => {
     expect(readDisks(renderDiskSettings(['/mnt/data', '/mnt/log']).service)).toEqual(['/mnt/data', '/mnt/log']);
   });
 
-  it.each([
-    ['commented out', /^ExecStartPre=\+/m, '# $&', []],
-    ['allowed to fail', /^ExecStartPre=(?=\+)/m, '$&-', []],
-    ['discarded by a drop-in', /$/, '[Service]\nExecStartPre=\n', []],
-    ['kept by a drop-in with another command', /$/, '[Service]\nExecStartPre=-/bin/true\n', ['/mnt/ssd']],
-  ])('waits only as long as its check is in force: %s', (_title, place, edit, disks) => {
-    const unit = unitOf(mountData(newWorld(), '/mnt/ssd'));
-    expect(readDisks(unit.replace(place, edit))).toEqual(disks);
-  });
-
   it('changes under a running member without a restart', () => {
     const world = mountData(healthyWorld(), '/mnt/ssd');
     const { actions } = planCluster(world.input);
@@ -92,7 +82,7 @@ describe('a member with data below the mount point of its missing disk', () => {
   const isStopped = (world: World) => stopMember(world, 'pi2');
   const waitsForDisk = (world: World) => {
     const unit = factsOf(world, 'pi2').files[UNIT] ?? expect.fail();
-    unit.content += renderDiskSettings(['/var/lib/etcd']).service;
+    unit.content += `[Service]\n${renderDiskSettings(['/var/lib/etcd']).service}`;
   };
 
   it.each<[string, (world: World) => unknown, OperationPlan, string, number]>([
@@ -114,5 +104,36 @@ describe('a member with data below the mount point of its missing disk', () => {
     change(world);
     const { findings, actions } = planCluster(world.input, operation);
     expect([brief(findings), actions.length]).toEqual([finding, count]);
+  });
+});
+
+describe('a stopped member with files below the mount point, whose unit has the wait for the disk', () => {
+  const DROP_IN = `${UNIT}.d/override.conf`;
+  const POINT = '/var/lib/etcd';
+  const replacedBy = (command: string) => `[Service]\nExecStartPre=\nExecStartPre=${command}\n`;
+
+  it.each<[string, { prefix?: string; dropIn?: string }, boolean]>([
+    ['as it was written', {}, true],
+    ['commented out', { prefix: '# ExecStartPre=+' }, false],
+    ['allowed to fail', { prefix: 'ExecStartPre=-+' }, false],
+    ['discarded by a drop-in', { dropIn: '[Service]\nExecStartPre=\n' }, false],
+    ['replaced by another command', { dropIn: replacedBy('/bin/true') }, false],
+    ['followed by another command', { dropIn: '[Service]\nExecStartPre=-/bin/true\n' }, true],
+    ['kept, because systemd ignores a drop-in without a section', { dropIn: 'ExecStartPre=\n' }, true],
+    ['replaced by a loop', { dropIn: replacedBy(`/bin/sh -c 'until mountpoint -q ${POINT}; do sleep 2; done'`) }, true],
+    ['replaced by a single check', { dropIn: replacedBy(`/usr/bin/mountpoint "${POINT}/"`) }, true],
+  ])('is told to mount the disk only if a wait is in force: %s', (_title, { prefix, dropIn }, isInForce) => {
+    const world = healthyWorld();
+    const facts = factsOf(world, 'pi2');
+    stopMember(world, 'pi2');
+    facts.mountPoints = { mounted: ['/'], inFstab: [POINT] };
+    const unit = facts.files[UNIT] ?? expect.fail();
+    const wait = renderDiskSettings([POINT]).service.replace('ExecStartPre=+', prefix ?? '$&');
+    unit.content = unit.content?.replace('[Service]\n', (heading) => heading + wait);
+    facts.files[DROP_IN] = { ...unit, path: DROP_IN, content: dropIn ?? '' };
+    for (const service of Object.values(facts.services)) service.fragment = `${UNIT} ${DROP_IN}`;
+
+    const finding = planCluster(world.input).findings.find(({ id }) => id === 'disk-missing') ?? expect.fail();
+    expect(finding.remedy?.some((line) => line.includes(`mount ${POINT}`))).toBe(isInForce);
   });
 });

@@ -27,7 +27,7 @@ function unmount(world: World, name: string, ...inFstab: string[]): void {
 
 function waitForDisk(world: World, disk: string): void {
   const unit = factsOf(world, 'pi2').files['/etc/systemd/system/etcd.service'] ?? expect.fail();
-  unit.content += renderDiskSettings([disk]).service;
+  unit.content += `[Service]\n${renderDiskSettings([disk]).service}`;
 }
 
 function loseDisks(...names: string[]): World {

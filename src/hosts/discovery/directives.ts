@@ -30,6 +30,8 @@ function withoutArguments(directive: Directive): Directive {
   const { key, value } = directive;
   if (!key.startsWith('ExecStart')) return directive;
   const [program = ''] = value.split(/\s/);
-  const awaitedDisks = key === 'ExecStartPre' ? readDisks(`${key}=${value}`) : [];
+  // The prefix "-" makes systemd ignore a failure of the command.
+  const canPreventStart = key === 'ExecStartPre' && !/^[@:+!]*-/.test(value);
+  const awaitedDisks = canPreventStart ? readDisks(value) : [];
   return { ...directive, value: program, ...(awaitedDisks.length > 0 && { awaitedDisks }) };
 }

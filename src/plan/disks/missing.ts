@@ -1,7 +1,7 @@
 /** Which data disks a host is expected to have, and which of them are not mounted. Pure. */
 
 import { unique } from '../../base/unique.ts';
-import { isBelow, listMissingDisks, readDisks } from '../../etcd/data-disk.ts';
+import { isBelow, listMissingDisks } from '../../etcd/data-disk.ts';
 import { listDataFolders } from '../../runtimes/layout.ts';
 import { findRecord, RECORD_FILE } from '../applied/record.ts';
 import type { Resolved } from '../controller-state.ts';
@@ -14,7 +14,8 @@ export function listGuardedDisks(view: HostView): string[] {
   // A stopped static pod has its manifest in `waitingFile`, outside the kubelet's folder.
   const file = facts.files[layout.unitFile ?? layout.confFile] ?? facts.files[layout.waitingFile ?? ''];
   const dropIns = runtime.listOverrides(view).map((path) => facts.files[path]);
-  return readDisks([file, ...dropIns].map((each) => each?.content).join('\n'));
+  const texts = [file, ...dropIns].flatMap((each) => (each ? { path: each.path, text: each.content ?? '' } : []));
+  return runtime.readAwaitedDisks(texts);
 }
 
 /**

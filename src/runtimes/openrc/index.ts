@@ -1,5 +1,6 @@
 /** A member that runs as an OpenRC service, with its settings in etcd's YAML file. */
 import { t } from '../../base/language.ts';
+import { readDisks } from '../../etcd/data-disk.ts';
 import { readYaml, renderYaml } from '../../etcd/yaml.ts';
 import { describeOwnService } from '../own-service.ts';
 import type { HostRuntime } from '../types.ts';
@@ -17,6 +18,7 @@ export const OPENRC: HostRuntime = {
   checks: { layout: checkKeyAccess, settings: checkYamlFlags },
   listInspectedFiles: ({ unitFile, openrc }) => [unitFile, openrc?.settingsFile],
   listOverrides: () => [],
+  readAwaitedDisks: (texts) => texts.flatMap(({ text }) => readDisks(text)),
   listLaunches: (host, texts) => [readLaunch(host, texts)],
   planRemoval: ({ layout }) => ({ steps: [], files: [layout.unitFile, layout.openrc?.settingsFile] }),
   listPostWriteCommands: ({ serviceName = '' }, { enable }) => (enable ? [OPENRC_INIT.enable(serviceName)] : []),

@@ -46,6 +46,7 @@ export const STATIC_POD: HostRuntime = {
   isStarted: ({ facts, layout }) => facts.files[layout.confFile] !== undefined,
   isShared: isKubernetesNode,
   listOverrides: () => [],
+  readAwaitedDisks: (texts) => texts.flatMap(({ text }) => readDisks(text)),
   buildLayout: buildStaticPodLayout,
   getServiceManager: createKubeletManager,
 

@@ -2,7 +2,8 @@
 import { t } from '../../base/language.ts';
 import { parseEnvironmentFile } from '../../etcd/environment-file.ts';
 import { renderEnvironmentFile } from '../../etcd/render.ts';
-import { parseUnit } from '../../hosts/discovery/systemd.ts';
+import { selectDirectives } from '../../hosts/discovery/directives.ts';
+import { listServiceSettings, parseUnit } from '../../hosts/discovery/systemd.ts';
 import { describeOwnService } from '../own-service.ts';
 import type { HostRuntime, RuntimeHost } from '../types.ts';
 import { SYSTEMD_INIT } from './init.ts';
@@ -31,6 +32,8 @@ export const SYSTEMD: HostRuntime = {
   listInspectedFiles: ({ unitFile }) => [unitFile],
   readConfiguration: (text) => ({ variables: parseEnvironmentFile(text) }),
   listOverrides: (host) => listUnitFiles(host).filter((path) => DROP_IN.test(path)),
+  readAwaitedDisks: (texts) =>
+    selectDirectives(listServiceSettings(texts)).flatMap(({ awaitedDisks = [] }) => awaitedDisks),
   planRemoval: ({ layout }) => ({ steps: [], files: [layout.unitFile] }),
   buildLayout: buildSystemdLayout,
   getServiceManager: ({ serviceName }) => createSystemdManager(`${serviceName}.service`),
