@@ -79,7 +79,11 @@ it('repairs owners without a restart, and names the outage if it needs one', { t
 it('counts the writes that a restore over stopped members gives up', { timeout }, async () => {
   const restore = `snapshot restore homelab ${/\/\S+\.db/.exec(await runWizard(lab, 'snapshot save homelab'))?.[0]}`;
   await write(lab.host(0), 10);
-  await onAll('systemctl stop etcd; touch /run/before');
+  await onAll('systemctl stop etcd');
+  // systemd removes the unit's private folder from /var/tmp in the background, sometimes after `stop` has returned.
+  const listPrivateFolders = () => onAll('find /var/tmp -maxdepth 1 -name "systemd-private-*-etcd.service-*"');
+  await waitFor('systemd has cleaned up', async () => (await listPrivateFolders()).join('') === '', 30_000);
+  await onAll('touch /run/before');
   const planned = await run(`${restore} --dry-run`, 2);
   expect(await onAll('find /var/lib/etcd /var/tmp -cnewer /run/before')).toEqual(['', '', '']);
   expect(planned['newer-data']?.what).toContain(' 10 revisions');
