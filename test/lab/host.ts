@@ -73,9 +73,11 @@ export class Host {
     return join(this.#settings.folder, 'root');
   }
 
-  /** How long it may take to boot. OpenRC starts sshd after etcd, which waits 30 seconds for a missing disk. */
+  /** How long it may take to boot. */
   get #patienceMs(): number {
-    return this.#settings.emulated ? 240_000 : 60_000;
+    // OpenRC starts sshd after etcd, which waits 30 seconds for a missing disk.
+    const diskWaitMs = this.#settings.init === 'openrc' ? 30_000 : 0;
+    return this.#settings.emulated ? 240_000 : 20_000 + diskWaitMs;
   }
 
   /** Puts the disk together: a copy of the image, and what makes this host this host. */
