@@ -13,7 +13,7 @@ interface Result {
   hasSucceeded: boolean;
   /** Set only if the run failed. */
   exitCode: number | undefined;
-  /** The run failed before it started any action, and takes the place of no run that had started one. */
+  /** The run failed before it started any action, and no earlier run was left unfinished. */
   isRefusal: boolean;
   /** The run's summary. */
   lines: readonly string[];
