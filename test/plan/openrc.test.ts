@@ -1,9 +1,10 @@
 import { describe, expect, it } from 'vitest';
+import { renderDiskWait } from '../../src/etcd/data-disk.ts';
 import { planCluster } from '../../src/plan/plan.ts';
 import { listFactQuestions } from '../../src/plan/questions.ts';
 import { computeStartChecksum, START_CHECKSUM_VARIABLE } from '../../src/runtimes/openrc/files.ts';
 import { profileOf } from '../etcd/fixtures.ts';
-import { carryOut, factsOf, mountData, newWorld, observe, type World } from './fixtures.ts';
+import { carryOut, factsOf, mountData, newWorld, observe, stopMember, type World } from './fixtures.ts';
 import { revoke } from './revoked.ts';
 
 const FILES = ['/etc/etcd/conf.yml', '/etc/init.d/etcd', '/etc/conf.d/etcd'];
@@ -57,6 +58,24 @@ describe('members under OpenRC', () => {
       'until mountpoint -q /mnt/ssd || { mount',
     );
   });
+
+  it.each([
+    ['as it was written', '', true],
+    ['commented out', '# ', false],
+  ])(
+    'are told to mount a missing disk over an old copy only if their wait is in force: %s',
+    (_title, prefix, isTold) => {
+      const world = mixed();
+      const facts = factsOf(world, 'pi3');
+      stopMember(world, 'pi3');
+      facts.mountPoints = { mounted: ['/'], inFstab: ['/var/lib/etcd'] };
+      const script = facts.files['/etc/init.d/etcd'] ?? expect.fail();
+      script.content += renderDiskWait(['/var/lib/etcd']).replace(/^/gm, prefix);
+
+      const finding = planCluster(world.input).findings.find(({ id }) => id === 'disk-missing') ?? expect.fail();
+      expect(finding.remedy?.some((line) => line.includes('mount /var/lib/etcd'))).toBe(isTold);
+    },
+  );
 
   it('are inspected for the files of both init systems until theirs is known', () => {
     const files = (changes: Record<string, unknown>) => listFactQuestions(profileOf(changes)).get('pi1')?.files ?? [];

@@ -81,6 +81,11 @@ it('puts a later fault before a crash between two starts', () => {
   expect(explain(text)).toEqual(['certificate-expired', 'out-of-memory']);
 });
 
+it('puts a crash first if only another host served after it', () => {
+  const otherLog = [serves('03:05:09'), EXPIRED].map((line) => line.replace(' pi1 ', ' pi2 '));
+  expect(explain([OUT_OF_MEMORY, ...otherLog].join('\n'))).toEqual(['out-of-memory', 'certificate-expired']);
+});
+
 it('puts a later fault before an ended crash in a log that has the newest line first', () => {
   const starts = serves('03:05:00').replace('ready to serve client requests', 'starting an etcd server');
   const text = [EXPIRED, serves('03:05:09'), starts, OUT_OF_MEMORY].join('\n');
