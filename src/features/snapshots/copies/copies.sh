@@ -144,10 +144,14 @@ reads_back 43200 "$own" || {
   fail "The copy in $copy_to could not be read back: ${why:-its checksum is not that of $file}"
 }
 name=$own newest=$(seconds "$own")
+. ../schedule/list-lasting.sh
+## Each copy has its name as a tag.
+set --
+for lasting in $({ grep -vxF -e "$own" "$work/names"; printf '%s\n' "$own"; } | list_lasting); do set -- "$@" --keep-tag "$lasting"; done
 # While another host is copying, the next copy deletes the old ones. Also after an unlock: that host may have begun just before it.
 # restic sorts by date, so the tag protects the new copy if the clock is behind.
 [ -n "$has_unlocked" ] ||
-  copies 43200 forget --quiet --tag @TAG@ --group-by '' --keep-last "$copy_keep" --keep-tag "$own" --prune --max-unused 50% \
+  copies 43200 forget --quiet --tag @TAG@ --group-by '' --keep-last "$copy_keep" --keep-tag "$own" "$@" --prune --max-unused 50% \
     >/dev/null 2>"$work/errors" 9>&- ||
   grep -q 'already locked' "$work/errors" || fail "Old copies in $copy_to could not be deleted: $(explain $? "$work/errors")"
 report ok "Copied $own."

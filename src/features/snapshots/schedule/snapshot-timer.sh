@@ -18,9 +18,10 @@ state=$PWD
 ## account) or $missing (the error). `plain` runs them, `give` hands a folder to their account, and `free` prints free kB.
 ## $how: `first` during setup, `now` by hand, empty from the timer. $work: the temporary folder. $unread: why etcd cannot read the
 ## new snapshot. $saved, $bytes, $file: time, size and path of the newest good snapshot, read from the result file `last`.
-## $said always holds the output of the latest command.
-how=${1-} work= unread= saved= bytes= file=
-{ { read -r _ && read -r _ saved bytes file; } <last; } 2>/dev/null
+## $said always holds the output of the latest command. $is_new: not empty until a run has succeeded since the setup.
+how=${1-} work= unread= saved= bytes= file= said= is_new=
+{ { read -r said _ && read -r _ saved bytes file; } <last; } 2>/dev/null
+[ "$how" != first ] && [ "$said" != unready ] || is_new=yes
 if [ -z "$file" ]; then
   # Set up again: the names, which only this script gives, sort by time.
   ## Without a result file, earlier snapshots may still exist. The empty loop leaves the newest one in `file`.
@@ -39,7 +40,7 @@ report() {
   printf '%s\n' "$2" >&2
   [ -n "${INVOCATION_ID-}" ] || logger -t @SNAPSHOTS_UNIT@ -- "$2" 2>/dev/null
 }
-fail() { if [ "$how" = first ]; then report unready "$1"; else report failed "$1"; fi; exit 1; }
+fail() { if [ -n "$is_new" ]; then report unready "$1"; else report failed "$1"; fi; exit 1; }
 ## The last error line of the program that `within` ran.
 why() { grep . errors | tail -n 1 | cut -c 1-300; }
 . ../../../hosts/scripts/is-busy.sh
@@ -48,23 +49,23 @@ if [ -z "$how" ]; then
   ! is_busy || exit 0
   now=$(date +%s)
 ## Time is cut into periods of $every seconds, shifted by $offset. Nothing is due if this period already has a snapshot.
-  [ ! -f "$file" ] || [ $(((now + offset) / every)) -ne $(((saved + offset) / every)) ] || exit 0
+  [ -n "$is_new" ] || [ ! -f "$file" ] || [ $(((now + offset) / every)) -ne $(((saved + offset) / every)) ] || exit 0
 fi
 
 # has_cron: something starts this script every hour.
 . ../../../hosts/scripts/has-cron.sh
-[ "$how" != first ] || has_cron ||
+[ -z "$how" ] || [ -z "$is_new" ] || has_cron ||
   fail 'No cron runs here, so nothing would be saved later. On Alpine: rc-update add crond; rc-service crond start'
 
 # The folder is made once: a disk that is not mounted later must not be replaced by a folder in its place.
-if [ "$how" = first ]; then
+if [ -n "$is_new" ]; then
   ## The subshell has a `fail` of its own, so that the reason is captured and reported only once.
   said=$(fail() { printf '%s\n' "$1"; exit 1; }; enter_or_create "$folder" 077 2>&1) || fail "$folder cannot be made: $said"
 fi
 [ -d "$folder" ] || fail "$folder is not there. Mount its disk, or make it again: sudo mkdir -p -m 700 $folder"
 # Another account may own a parent folder, so its path is not used from here on.
 enter "$folder"
-[ "$how" != first ] || chmod 700 . 2>/dev/null
+[ -z "$is_new" ] || chmod 700 . 2>/dev/null
 [ "$(stat -c %a .)" = 700 ] ||
   fail "Other users can read $folder, and snapshots have all secrets of the cluster. Use a file system with owners, such as ext4"
 # On a network's disk root's files may belong to nobody, or to a number that only the server knows.
@@ -87,16 +88,19 @@ done
 said=$(mkdir -- "./.$prefix.$$" 2>&1) && cd -P -- "./.$prefix.$$" || fail "$folder cannot be written to: $said"
 work=.$prefix.$$
 
-## Deletes the oldest snapshots, so that $keep remain.
+. ./list-lasting.sh
+## Deletes the oldest snapshots, so that $keep remain besides the lasting ones.
 prune() {
   day='[0-9][0-9][0-9][0-9][0-9][0-9][0-9][0-9]' time='[0-9][0-9][0-9][0-9][0-9][0-9]'
   set -- "../$prefix"-${day}T${time}Z-r*-*.db
   surplus=$(($# - keep))
+  # If the clock is behind, the latest snapshot has the earliest date.
+  latest=${file##*/}
+  lasting=$({ printf '%s\n' "$@" | cut -c 4- | grep -vxF -e "$latest"; printf '%s\n' "$latest"; } | list_lasting)
   for old; do
     [ "$surplus" -gt 0 ] || break
-    # If the clock is behind, the latest snapshot has the earliest date.
-    [ "${old##*/}" != "${file##*/}" ] || continue
-    rm -f -- "$old"
+    [ "${old##*/}" != "$latest" ] || continue
+    case $lasting in *"${old##*/}"*) ;; *) rm -f -- "$old" ;; esac
     surplus=$((surplus - 1))
   done
 }

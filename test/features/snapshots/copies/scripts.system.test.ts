@@ -30,11 +30,11 @@ describe.each(versions)('the restic of %s', { timeout: 60_000 }, (_, programs) =
     const secrets = { password: 'correct-horse\n' };
 
     /** @param hour when the data was saved */
-    const save = async (hour: number, member = 'pi1') => {
+    const save = async (hour: number, member = 'pi1', revision = 7) => {
       const seconds = hour * HOUR_S;
       const stamp = new Date(seconds * 1000).toISOString().replace(/[-:]|\.\d+/g, '');
       const sum = createHash('sha256').update(`data of ${hour}`).digest('hex').slice(0, 12);
-      const file = at('backups', `homelab-${member}-${stamp}-r7-${sum}.db`);
+      const file = at('backups', `homelab-${member}-${stamp}-r${revision}-${sum}.db`);
       await writeFile(file, `data of ${hour}`);
       await writeFile(at('snapshots/last'), `ok ${seconds} Saved.\nsaved ${seconds} 10 ${file}\n`);
       return file;
@@ -114,6 +114,20 @@ describe.each(versions)('the restic of %s', { timeout: 60_000 }, (_, programs) =
       expect(listed[0].paths[0]).not.toBe(`/${file.split('/').at(-1)}`);
       const dumped = await restic(join(to, 'homelab'), 'dump', 'latest', listed[1].paths[0]);
       expect(dumped.stdout).toBe('data of 500002');
+    });
+
+    it('and keeps the last copy from before the revision went down', async () => {
+      const to = await mkdtemp(join(disk, 'drop-'));
+      await setUp(to);
+      for (const [index, revision] of [800, 900, 1, 950, 960, 970].entries()) {
+        await save(500_000 + index, `pi${1 + (index % 3)}`, revision);
+        const copied = await copy(...(index === 0 ? ['begin'] : []));
+        expect(copied, copied.stderr).toMatchObject({ code: 0 });
+      }
+      const listed: { paths: string[] }[] = JSON.parse(
+        (await restic(join(to, 'homelab'), 'snapshots', '--json')).stdout,
+      );
+      expect(listed.map(({ paths }) => Number(/-r(\d+)-/.exec(`${paths}`)?.[1]))).toEqual([900, 1, 960, 970]);
     });
 
     it.each(shells())('to a disk, with $name', async ({ use }) => {

@@ -23,7 +23,7 @@ case "$*" in
   *"endpoint status"*) cat ${at('status')} ;;
   *" get "*) [ ! -e ${at('no-majority')} ] || { echo 'Error: context deadline exceeded' >&2; exit 1; } ;;
   *"snapshot save"*) for file; do :; done; cat ${at('sent')} >"$file" ;;
-  *"snapshot status"*) echo '{"hash":1,"revision":42,"totalKey":3,"totalSize":4096}' ;;
+  *"snapshot status"*) echo '{"hash":1,"revision":'"$(cat ${at('revision')})"',"totalKey":3,"totalSize":4096}' ;;
 esac
 `;
 
@@ -38,6 +38,7 @@ async function setUpHost(settings: Record<string, string | number> = {}): Promis
     await chmod(at('programs', name), 0o755);
   }
   await writeFile(at('sent'), SNAPSHOT);
+  await writeFile(at('revision'), '42');
   await writeFile(at('status'), '[{"Endpoint":"x","Status":{"version":"3.4.23","dbSize":4096,"leader":1}}]');
   const all = { folder, prefix: 'homelab-pi1', every: 3600, offset: 0, keep: 2, programs: at('programs'), ...settings };
   const more = { endpoint: 'https://10.0.11.1:2379', ca: 'ca', cert: 'cert', key: 'key' };
@@ -104,6 +105,46 @@ describe.each(shells())('a host with $name', ({ use }) => {
     expect(await save('now')).toMatchObject({ code: 0 });
     expect(await readFile(readHostSnapshot(await last())?.path ?? '')).toEqual(SNAPSHOT);
     expect(await list()).toHaveLength(keep);
+  });
+
+  it.each<[string, number[], number[]]>([
+    ['only the newest while the revision rises or stands', [5, 9, 9, 10, 100], [10, 100]],
+    ['the last one before a drop', [800, 900, 1, 2, 3, 4], [900, 1, 3, 4]],
+    ['it when the new data has outgrown the old', [900, 1, 950, 960, 970, 980], [900, 1, 970, 980]],
+    [
+      'the latest drop and the two largest',
+      [900, 1, 50, 2, 9, 3, 8, 4, 7, 5, 6, 20, 21],
+      [900, 1, 50, 2, 7, 5, 20, 21],
+    ],
+  ])('keeps %s', async (_, revisions, expected) => {
+    await mkdir(folder, { recursive: true, mode: 0o700 });
+    for (const [index, revision] of revisions.entries()) {
+      await writeFile(at('revision'), String(revision));
+      expect(await save('now')).toMatchObject({ code: 0 });
+      // The names would have the same second.
+      const { path = '' } = readHostSnapshot(await last()) ?? {};
+      await rename(path, path.replace(/\d{8}T/, `${2000 + index}0101T`));
+    }
+    expect((await list()).sort().map((name) => Number(/-r(\d+)-/.exec(name)?.[1]))).toEqual(expected);
+  });
+
+  it('keeps the last one before a drop when the clock is behind, too', async () => {
+    await setUpHost({ keep: 1 });
+    await mkdir(folder, { recursive: true, mode: 0o700 });
+    const earlier = 'homelab-pi1-29990101T000000Z-r900-0123456789ab.db';
+    await writeFile(join(folder, earlier), '');
+    expect(await save('now')).toMatchObject({ code: 0 });
+    expect(await list()).toContain(earlier);
+  });
+
+  it('completes a failed setup by itself once the cause is gone', async () => {
+    await writeFile(at('backups'), '');
+    expect(await save('first')).toMatchObject({ code: 1 });
+    expect(await save()).toMatchObject({ code: 1 });
+    expect(await last()).toMatch(/^unready /);
+    await rm(at('backups'));
+    expect(await save()).toMatchObject({ code: 0 });
+    expect(await list()).toHaveLength(1);
   });
 
   it('waits while etcd-wizard works on the host', async () => {
