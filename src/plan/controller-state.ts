@@ -89,6 +89,8 @@ export interface RestoreRecord {
   /** SHA-256 of the snapshot file. */
   checksum: string;
   token: string;
+  /** The value of `--bump-revision`, which all hosts must share. */
+  revisionBump?: number;
   /** Epoch milliseconds; of the first run if it was interrupted. */
   begunAt: number;
   /** The command that runs the restore again. */

@@ -238,9 +238,9 @@ export class ClusterState {
   async saveRestore(restore: ControllerState['restore']): Promise<void> {
     await this.#update(({ restore: _, ...record }) => {
       if (restore === undefined) return record;
-      const { checksum, token, begunAt, command, exchanges, rescue } = restore;
+      const { checksum, token, revisionBump, begunAt, command, exchanges, rescue } = restore;
       const optional = { ...(exchanges && { exchanges }), ...(rescue && { rescue }) };
-      return { ...record, restore: { checksum, token, begunAt, command, ...optional } };
+      return { ...record, restore: { checksum, token, revisionBump, begunAt, command, ...optional } };
     });
   }
 

@@ -150,15 +150,13 @@ const getRecordSchema = (cluster: string) =>
       .object({
         checksum: sha256,
         token: name,
+        revisionBump: z.int().positive().optional(),
         begunAt: z.number(),
         // The snapshot has a different path on another computer.
         command: z.string().transform(() => quoteAll(['etcd-wizard', 'snapshot', 'restore', cluster, 'FILE'])),
         exchanges: isSet,
         // A pack lacks the rescue's snapshot, so another computer continues with an ordinary restore.
-        rescue: z
-          .unknown()
-          .transform(() => undefined)
-          .optional(),
+        rescue: z.undefined().optional().catch(undefined),
       } satisfies Fields<RestoreRecord>)
       .optional(),
     caPlace: text.optional(),

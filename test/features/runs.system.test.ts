@@ -20,6 +20,7 @@ for (const feature of readdirSync(import.meta.dirname)) {
       const text = typeof step === 'string' ? await cluster.show(step) : await step();
       if (typeof text === 'string') shown.push(feature === 'replay' ? text : text.replaceAll(PROGRESS, ''));
     }
-    await expect(shown.join('\n')).toMatchFileSnapshot(`${feature}/runs/${name.replaceAll(' ', '-')}.txt`);
+    const transcript = shown.join('\n').replaceAll(/(--bump-revision) \d+/g, '$1 BUMP');
+    await expect(transcript).toMatchFileSnapshot(`${feature}/runs/${name.replaceAll(' ', '-')}.txt`);
   });
 }

@@ -166,4 +166,29 @@ describe('snapshot', () => {
       expect(restored, restored.stdout + restored.stderr).toMatchObject({ code: 0 });
     }
   }, 240_000);
+
+  it('tells a watcher of each restore, also of the same file', async () => {
+    expect(await lab.run(['replay', 'another', '--yes'])).toMatchObject({ code: 0 });
+    const saved = await lab.run(['snapshot', 'save', 'another', '--to', 'another', '--json']);
+    const [, path = ''] = /"file":"([^"]+)"/.exec(saved.stdout) ?? [];
+    await lab.run(['certs', 'export', 'another', '--client', 'root', '--out', 'watcher']);
+    const { etcdctl } = await etcdBinaries('3.5');
+    const tls = ['--cacert', 'watcher/ca.pem', '--cert', 'watcher/root.pem', '--key', 'watcher/root-key.pem'];
+    const ask = (...args: string[]) =>
+      lab.controller.exec(etcdctl, ['--endpoints', `https://${lab.host(2).address}:2379`, ...tls, ...args], {
+        timeoutMs: 100_000,
+      });
+    for (const value of ['first', 'second']) {
+      const watch = ask('watch', 'watched');
+      for (let count = 0; count < 10; count += 1) await ask('put', 'watched', value);
+      const restored = await lab.run(['snapshot', 'restore', 'another', path, '--over', 'another', '--yes']);
+      expect(restored, restored.stdout + restored.stderr).toMatchObject({ code: 0 });
+      expect(restored.stdout).not.toMatch(/\d{4} revisions/);
+      const { stdout, stderr } = await watch;
+      expect(stdout).toContain(value);
+      expect(stderr).toContain('required revision has been compacted');
+    }
+    expect(await lab.run(['defrag', 'another', '--yes'])).toMatchObject({ code: 0 });
+    expect(await lab.run(['snapshot', 'save', 'another', '--to', 'another'])).toMatchObject({ code: 0 });
+  }, 300_000);
 });

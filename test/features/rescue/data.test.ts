@@ -73,9 +73,8 @@ describe('a rescue', () => {
     expect(await cluster.try(`${next.at(-1)} --yes`)).toMatchObject({ code: 0 });
   });
 
-  it('sets Patroni’s leader key aside and bumps the revision for Kubernetes, as a restore does', async () => {
+  it('sets Patroni’s leader key aside and bumps the revision, as a restore does', async () => {
     cluster.etcd.keys.set('/service/db/initialize', '7000000000000000001').set('/service/db/leader', 'db1');
-    cluster.etcd.keys.set('/registry/namespaces/kube-system', '');
     await cluster.loseMajority();
     const { pi1 } = cluster.hosts;
     const { answer } = pi1;
@@ -85,7 +84,7 @@ describe('a rescue', () => {
       return answer(request);
     };
     const { findings } = await cluster.try(RESCUE);
-    expect(findings).toEqual(expect.arrayContaining(['patroni-election', 'revision-bump']));
+    expect(findings).toContain('patroni-election');
     expect(upload.args).toContain('--bump-revision');
     expect(upload.text).toContain('/service/db~leader');
   });

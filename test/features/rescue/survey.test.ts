@@ -13,9 +13,7 @@ describe('a rescue', () => {
     await cluster.switchOff('pi2', 'pi3');
     const outcome = await cluster.try(RESCUE);
     expect(outcome).toMatchObject(IS_RESCUED);
-    expect(outcome.findings).toEqual(
-      expect.arrayContaining(['hosts-left-out', 'last-writes', 'second-cluster', 'watchers-miss-changes']),
-    );
+    expect(outcome.findings).toEqual(expect.arrayContaining(['hosts-left-out', 'last-writes', 'second-cluster']));
     expect(outcome.output.trimEnd().split('\n').at(-1)).toContain('second cluster');
     expect(await cluster.try('plan lab')).toMatchObject({ code: 0 });
   });

@@ -12,7 +12,7 @@ import SCRIPT from './kubeadm.sh';
 import { getConfigFile, hasJoined, isAddressOf } from './kubeadm-hosts.ts';
 import { listKubeadmSteps } from './kubeadm-steps.ts';
 import { listKubeadmUpdates, renderUpdateScript } from './kubeadm-updates.ts';
-import { hasKubernetesData, KUBERNETES_DATA, KUBERNETES_EFFECTS } from './kubernetes.ts';
+import { hasKubernetesData, KUBERNETES_EFFECTS } from './kubernetes.ts';
 import { formatAsRoot, type Program, type ProgramHost, type ProgramInput, withHeader } from './program.ts';
 
 export const kubeadm: Program = {
@@ -23,7 +23,6 @@ export const kubeadm: Program = {
   ],
   settingsPattern: '/etc/kubernetes/etcd-*.yaml',
   effects: KUBERNETES_EFFECTS,
-  data: KUBERNETES_DATA,
   // Killing the API server restarts it, because the kubelet starts it again.
   caReader: { title: 'kube-apiserver', process: 'kube-apiserver', restart: () => 'pkill -x kube-apiserver' },
   // In a stacked cluster, each member's host runs an API server with the member's own CA file.

@@ -67,15 +67,6 @@ export interface ProgramData {
   listStaleKeys?(keys: ProgramKeys): string[];
   /** What a restore of this snapshot means for the program. */
   describeRestore?(keys: ProgramKeys): Findings;
-  /** Implemented by a program that acts on stale data when a restore makes etcd use revision numbers again. */
-  describeRevisions?(keys: ProgramKeys, profile: Profile): RevisionUse | undefined;
-}
-
-/** A program that depends on revisions always increasing. */
-export interface RevisionUse {
-  program: string;
-  /** What to restart after a restore. */
-  restart: string;
 }
 
 /** How to find and restart a program that reads its CA file only at startup. */

@@ -1,5 +1,5 @@
 /**
- * Reads the keys in a snapshot that belong to known programs, such as Kubernetes and Patroni. Each program's `data` in
+ * Reads the keys in a snapshot that belong to known programs, such as K3s and Patroni. Each program's `data` in
  * handoff/connect/ says which keys those are.
  */
 import type { ProgramKeys } from '../../handoff/connect/program.ts';

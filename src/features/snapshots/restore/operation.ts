@@ -30,8 +30,6 @@ export interface RestoreRequest extends RestoreInput, RestoreRecord, Upload {
   programKeys?: ProgramKeys;
   /** The hexadecimal IDs of the members in the snapshot. */
   memberIds: string[];
-  /** The cluster served clients when the file was checked. */
-  isServing?: boolean;
 }
 
 /** etcd raises its alarm before the database has quite reached the quota. */

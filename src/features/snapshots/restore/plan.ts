@@ -24,7 +24,6 @@ import type { Action, ActionKind } from '../../../plan/types.ts';
 import type { ClusterView, HostView } from '../../../plan/view.ts';
 import { getRestoredMark, getRestoreFolder } from '../../../runtimes/layout.ts';
 import type { LostHost } from '../../../state/lost-hosts.ts';
-import type { RevisionUse } from '../../handoff/connect/program.ts';
 import { checkRevocations, type SnapshotRevocations } from './check-revocations.ts';
 import { checkStorageVersion } from './check-version.ts';
 
@@ -42,8 +41,8 @@ export interface RestoreInput {
   at?: number;
   /** The new cluster token. It also marks the restored data on each host. */
   token: string;
-  /** Set if a program, such as Kubernetes, must not see a revision twice. The restore then bumps the revision. */
-  revisionUse?: RevisionUse | undefined;
+  /** How far the restore raises the revision, if etcd can. */
+  revisionBump?: number;
   /** What the restore means for the programs that have data in the snapshot. */
   programFindings?: Findings;
   /** The snapshot contains etcd users that limit clients. */
@@ -60,14 +59,16 @@ export interface RestoreInput {
   formerSize?: number;
   /** The user has typed the cluster's name, so its present data may be replaced. */
   isConfirmed: boolean;
-  /** The cluster's current revision; absent if it does not answer. */
+  /** The cluster's current revision; absent if it does not answer, or if a restore has come after the snapshot. */
   present?: number;
+  /** The cluster served clients when the file was checked. */
+  isServing?: boolean;
   /** Runs this restore again. */
   command: string;
 }
 
 export const planRestore = (restore: RestoreInput): OperationPlan => ({
-  restored: restore.point && { ...restore.point, isCompared: restore.present !== undefined },
+  restored: restore.point && { ...restore.point, isCompared: restore.isServing === true },
   check: (cluster) => [
     checkStorageVersion(cluster, restore.storageVersion, restore.command),
     describeRestore(cluster, restore),
@@ -112,18 +113,19 @@ function moveBeside(action: Extract<Action, { kind: 'move-aside' }>, stamp: stri
 }
 
 /** Restores the snapshot next to the host's current data, unless an interrupted run has already done so. */
-function planUploadAndRestore({ input: { profile } }: ClusterView, view: HostView, restore: RestoreInput): Action[] {
-  const { name, layout, facts, member, version = '' } = view;
+function planUploadAndRestore(cluster: ClusterView, view: HostView, restore: RestoreInput): Action[] {
+  const { name, layout, facts, member } = view;
   const folder = getRestoreFolder(layout);
   if (facts.files[getRestoredMark(layout)]?.content?.trim() === restore.token) return [];
-  const isBumped = restore.revisionUse && canBumpRevision(version);
-  const members = listMembers(profile).map((each) => `${each.name}=${each.peerUrl}`);
+  // Members that begin at different revisions would disagree for good, so all of them bump it or none does.
+  const bump = listHostsWithoutBump(cluster).length === 0 && restore.revisionBump;
+  const members = listMembers(cluster.input.profile).map((each) => `${each.name}=${each.peerUrl}`);
   const flags = [
     ...['--name', name],
     ...['--initial-cluster', members.join(',')],
     ...['--initial-cluster-token', restore.token],
     ...['--initial-advertise-peer-urls', member.peerUrl],
-    ...(isBumped ? ['--bump-revision', String(REVISION_BUMP), '--mark-compacted'] : []),
+    ...(bump ? ['--bump-revision', String(bump), '--mark-compacted'] : []),
   ];
   const data = posix.join(folder, 'data');
   return planAction('snapshot-restore', name, {
@@ -137,8 +139,8 @@ function planUploadAndRestore({ input: { profile } }: ClusterView, view: HostVie
   });
 }
 
-/** Puts the revision above all that a client may have seen. The value is etcd's own advice (op-guide/recovery.md). */
-const REVISION_BUMP = 1_000_000_000;
+const listHostsWithoutBump = ({ hosts }: ClusterView): HostView[] =>
+  hosts.filter(({ version = '' }) => !canBumpRevision(version));
 
 function planDataSwap({ name, layout }: HostView): Action[] {
   const folder = getRestoreFolder(layout);
@@ -179,29 +181,17 @@ function describeRestore(cluster: ClusterView, restore: RestoreInput): Findings 
       ...((isServing || restore.rescue === undefined) && { isLoss: true }),
     }),
     restore.programFindings,
-    describeRevisions(replacedHosts, restore),
+    warnOfRepeats(cluster, restore),
   ];
 }
 
-/** What the restore's revision numbers mean for programs that watch keys. */
-function describeRevisions(replacedHosts: readonly HostView[], { revision, revisionUse }: RestoreInput): Findings {
-  if (revisionUse === undefined)
-    return note('watchers-miss-changes', replacedHosts, {
-      what: t`Revisions after ${revision} will be reused, so a program that watches keys can miss new changes without an error.`,
-      why: '',
-      remedy: [t`Restart the programs that watch keys.`],
-    });
-  const hostsWithoutBump = replacedHosts.filter(({ version = '' }) => !canBumpRevision(version));
-  if (hostsWithoutBump.length > 0)
-    return warn('revision-repeats', hostsWithoutBump, {
-      what: t`etcd on ${formatList(hostsWithoutBump)} is too old to bump the revision, so revisions that ${revisionUse.program} has seen will be reused.`,
-      why: t`Its controllers would act on stale data until they are restarted.`,
-      remedy: [revisionUse.restart],
-    });
-  return note('revision-bump', replacedHosts, {
-    what: t`Revisions continue from ${REVISION_BUMP + revision}, and all earlier ones are marked as compacted.`,
-    why: t`${revisionUse.program} remembers the revisions it has seen. If they were reused with different content, its controllers would act on stale data.`,
-    remedy: [revisionUse.restart],
+function warnOfRepeats(cluster: ClusterView, { revision }: RestoreInput): Findings {
+  const hosts = listHostsWithoutBump(cluster);
+  if (hosts.length === 0) return [];
+  return warn('revision-repeats', hosts, {
+    what: t`etcd on ${formatList(hosts)} is too old to bump the revision, so revisions after ${revision} will be reused.`,
+    why: t`A program that watches keys can miss new changes without an error.`,
+    remedy: [t`After the restore, restart the programs that watch keys, such as all Kubernetes components.`],
   });
 }
 

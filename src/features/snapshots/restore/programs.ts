@@ -11,8 +11,7 @@ import { createHash } from 'node:crypto';
 import { t } from '../../../base/language.ts';
 import { CHECKSUM_BYTES } from '../../../etcd/snapshot-file.ts';
 import { type Findings, note } from '../../../plan/finding.ts';
-import type { Profile } from '../../../profile/schema.ts';
-import type { ProgramKeys, RevisionUse } from '../../handoff/connect/program.ts';
+import type { ProgramKeys } from '../../handoff/connect/program.ts';
 import { readFileParts, type SnapshotFile } from '../file/read.ts';
 import { isProgramKey, PROGRAM_DATA, readProgramKeys } from '../keys/program-keys.ts';
 import { SnapshotKeys } from '../keys/snapshot-keys.ts';
@@ -29,13 +28,11 @@ interface PreparedSnapshot extends Pick<Upload, 'renames'> {
   checksum: string;
   programKeys: ProgramKeys;
   programFindings: Findings;
-  revisionUse: RevisionUse | undefined;
 }
 
 /** @throws WizardError `bad-input`; the signal's reason */
 export async function prepareSnapshot(
   file: Pick<SnapshotFile, 'bytes' | 'checksum'> & { path: string },
-  profile: Profile,
   signal: AbortSignal,
 ): Promise<PreparedSnapshot> {
   const slashPositions = new Map<string, number[]>();
@@ -60,7 +57,6 @@ export async function prepareSnapshot(
         PROGRAM_DATA.map((data) => data.describeRestore?.(keys)),
         (await source.countLeases()) > 0 && leaseNote,
       ],
-      revisionUse: PROGRAM_DATA.map((data) => data.describeRevisions?.(keys, profile)).find(Boolean),
     };
   } finally {
     await source.close();

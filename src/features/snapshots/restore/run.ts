@@ -10,11 +10,14 @@ import { EXIT, WizardError } from '../../../base/errors.ts';
 import { t } from '../../../base/language.ts';
 import { quoteAll } from '../../../base/quote.ts';
 import { unique, uniqueBy } from '../../../base/unique.ts';
+import { hasKnownMember } from '../../../etcd/member-id.ts';
+import { formatMemberId } from '../../../etcd/members.ts';
 import { formatMoment, parseSnapshotName, type SnapshotContent } from '../../../etcd/snapshot-file.ts';
 import type { CommandIo } from '../../../frontends/io.ts';
 import { createInteraction, runWithFrontend } from '../../../frontends/run.ts';
 import { DECLINED } from '../../../frontends/run-types.ts';
 import { stripBrackets } from '../../../pki/hostname.ts';
+import type { RestoreRecord } from '../../../plan/controller-state.ts';
 import { toRestorePoint } from '../../../plan/data-losses.ts';
 import type { RunContext } from '../../../plan/interaction.ts';
 import type { Plan } from '../../../plan/types.ts';
@@ -37,6 +40,7 @@ import { type RestoreRun, withChosenCa } from './new-ca.ts';
 import { convergeWithOffer } from './offer-new-ca.ts';
 import { createRestore, type RestoreRequest } from './operation.ts';
 import { prepareSnapshot } from './programs.ts';
+import { chooseRevisionBump } from './revision-bump.ts';
 import { readRevocations } from './revocations.ts';
 
 export interface RestoreOptions extends CopyReadOptions, RestoreConsents {
@@ -146,10 +150,14 @@ export async function prepareRestore(
     });
   const checkedFile = await openSnapshot(io, loaded, reference, file, options, inspectSnapshotFile);
   const { path, command, snapshot, state, known } = checkedFile;
-  const prepared = await prepareSnapshot({ ...snapshot, path }, profile, io.signal);
+  const prepared = await prepareSnapshot({ ...snapshot, path }, io.signal);
   // `known.restore` is this computer's note of an unfinished restore. If etcd-wizard 1.1.0 wrote it and the preparation renames
   // keys, the checksums differ. The restore then starts over, which is safe.
-  const interrupted = known.restore?.checksum === prepared.checksum ? known.restore : undefined;
+  const begun = known.restore?.checksum === prepared.checksum ? known.restore : undefined;
+  const live = begun?.revisionBump === undefined ? await readLiveCluster(profile, state) : undefined;
+  const interrupted = begun && canContinue(begun, live) ? begun : undefined;
+  const point = toRestorePoint(snapshot);
+  const revisions = { snapshot: snapshot.revision, known: [point.revision, live?.revision] };
   const takenAt = parseSnapshotName(basename(path))?.at.getTime();
   return {
     file: basename(path),
@@ -158,7 +166,8 @@ export async function prepareRestore(
     memberIds: snapshot.members.map(({ id }) => id),
     ...prepared,
     revision: snapshot.revision,
-    point: toRestorePoint(snapshot),
+    point,
+    revisionBump: interrupted ? interrupted.revisionBump : chooseRevisionBump(revisions, Date.now()),
     storageVersion: snapshot.storageVersion,
     ...(takenAt !== undefined && { at: takenAt }),
     token: interrupted?.token ?? createToken(profile),
@@ -171,7 +180,8 @@ export async function prepareRestore(
     leftOut: options.otherCluster ? [] : listLeftOut(snapshot, profile),
     formerSize: unique(snapshot.members.map(({ name }) => name)).length,
     isConfirmed: over !== undefined || interrupted !== undefined,
-    ...(interrupted === undefined && (await readCurrentRevision(profile, state))),
+    ...(live && !interrupted && { isServing: true }),
+    ...(live && hasKnownMember(live.members, { ids: point.memberIds, token: undefined }) && { present: live.revision }),
     command,
   };
 }
@@ -221,14 +231,24 @@ async function openSnapshot<File extends SnapshotContent>(
   return { path, snapshot, state, known: await state.read(), command };
 }
 
-/** Whether the cluster is serving, and its revision, by a direct connection. The plan checks again through the hosts. */
-async function readCurrentRevision(
-  profile: Profile,
-  state: ClusterState,
-): Promise<Pick<RestoreRequest, 'isServing' | 'present'>> {
-  const revision = await askCluster(profile, state, (client) => client.revision());
-  return revision === undefined ? {} : { isServing: true, present: revision };
+interface LiveCluster {
+  revision: number;
+  members: { id: string; peerUrls: string[] }[];
 }
+
+/** Asks by a direct connection. The plan checks again through the hosts. @returns undefined if the cluster does not serve */
+const readLiveCluster = (profile: Profile, state: ClusterState): Promise<LiveCluster | undefined> =>
+  askCluster(profile, state, async (client) => ({
+    revision: await client.revision(),
+    members: (await client.members()).members.map(({ id, peerUrls }) => ({ id: formatMemberId(id), peerUrls })),
+  }));
+
+/**
+ * All hosts need the same bump. Up to 1.7.0 the record has none, so such a restore starts over, unless the cluster already serves
+ * its data.
+ */
+const canContinue = ({ revisionBump, token }: RestoreRecord, live: LiveCluster | undefined): boolean =>
+  revisionBump !== undefined || hasKnownMember(live?.members ?? [], { ids: [], token });
 
 const describeDataLoss = (name: string, { revision, at }: RestoreRequest): string =>
   t`${name} is working. A restore resets its data to revision ${revision}${at === undefined ? '' : `, ${formatMoment(new Date(at))}`}: every later change is lost.`;
@@ -242,9 +262,6 @@ function listLeftOut(content: SnapshotContent, { hosts }: Profile): LostHost[] {
     return { name, address, restored: toRestorePoint(content) };
   });
 }
-
-/** Findings about revisions that clients have already seen. Their remedy is to restart those clients afterwards. */
-const REVISION_FINDINGS = ['revision-bump', 'revision-repeats', 'watchers-miss-changes'];
 
 /** Repeats the plan's advice that still matters after the restore, for the summary. */
 export function listNextSteps({ actions, findings }: Plan): string[] {
@@ -262,5 +279,5 @@ export function listNextSteps({ actions, findings }: Plan): string[] {
     lines.push(
       t`Any data that a host had is next to the new data, in a directory with ".before-" in its name. Delete it when you no longer need it.`,
     );
-  return [...lines, ...findings.flatMap(({ id, remedy }) => (REVISION_FINDINGS.includes(id) ? remedy : []))];
+  return [...lines, ...(findings.find(({ id }) => id === 'revision-repeats')?.remedy ?? [])];
 }

@@ -1,10 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { KUBERNETES_DATA } from '../../../../src/features/handoff/connect/kubernetes.ts';
 import { createRestore, type RestoreRequest } from '../../../../src/features/snapshots/restore/operation.ts';
 import { planCluster } from '../../../../src/plan/plan.ts';
 import type { Plan } from '../../../../src/plan/types.ts';
 import { getRestoredMark } from '../../../../src/runtimes/layout.ts';
-import { profileOf } from '../../../etcd/fixtures.ts';
 import {
   carryOut,
   factsOf,
@@ -19,7 +17,6 @@ import { podWorld } from '../../../plan/worlds.ts';
 import { changed, planOperation, readPlan, stopAll } from '../../plans.ts';
 import { RESTORE } from './request.ts';
 
-const revisionUse = KUBERNETES_DATA.describeRevisions?.(new Map(), profileOf({ consumers: ['k3s'] }));
 const steps = ({ actions }: Plan, host = 'pi1') =>
   actions.filter((action) => action.host === host).map(({ round = 1, kind }) => `${round} ${kind}`);
 const plan = (world: World, restore: Partial<RestoreRequest> = {}) =>
@@ -106,15 +103,12 @@ describe('a restore', () => {
     expect(stops.map(({ id }) => id)).toEqual(['stop-member:pi1', 'stop-member:pi2', 'stop-member:pi3']);
   });
 
-  it('raises the revision for Kubernetes where etcd can do it', () => {
-    const planned = plan(stoppedWorld(), { revisionUse });
-    expect(planned.findings.map(({ id }) => id)).toContain('revision-bump');
-    expect(planned.actions.find(({ kind }) => kind === 'snapshot-restore')).toMatchObject({
-      flags: expect.arrayContaining(['--bump-revision', '1000000000', '--mark-compacted']),
-    });
-    const old = stoppedWorld();
-    for (const facts of old.input.facts) facts.etcd = { path: '/usr/bin/etcd', version: '3.4.23' };
-    expect(plan(old, { revisionUse }).findings.map(({ id }) => id)).toContain('revision-repeats');
+  it('raises the revision on every member, without a finding', () => {
+    const planned = plan(stoppedWorld());
+    expect(planned.findings.map(({ id }) => id)).toEqual(['snapshot-restore']);
+    const flags = expect.arrayContaining(['--bump-revision', '600000000000', '--mark-compacted']);
+    const restores = planned.actions.filter(({ kind }) => kind === 'snapshot-restore');
+    expect(restores).toMatchObject([{ flags }, { flags }, { flags }]);
   });
 
   it('keeps a replay from starting the cluster before it is complete', () => {
@@ -134,12 +128,15 @@ describe('the steps of a restore', () => {
   const find = (planned: Plan, kind: string) => planned.actions.find((action) => action.kind === kind);
 
   it.each([
-    [false, '3.5.36'],
-    [true, '3.4.23'],
-  ])('keep the revision with Kubernetes %s and etcd %s', (kubernetes, version) => {
+    ['3.4.23', '3.4.23'],
+    ['3.5.16', '3.5.9'],
+  ])('keep the revision on all members with etcd %s and %s, and warn', (version, lastVersion) => {
     const world = stoppedWorld();
-    for (const facts of world.input.facts) facts.etcd = { path: '/usr/bin/etcd', version };
-    expect(find(plan(world, kubernetes ? { revisionUse } : {}), 'snapshot-restore')).toMatchObject({
+    for (const facts of world.input.facts)
+      facts.etcd = { path: '/usr/bin/etcd', version: facts.host === 'pi3' ? lastVersion : version };
+    const planned = plan(world);
+    expect(planned.findings.map(({ id }) => id)).toContain('revision-repeats');
+    expect(find(planned, 'snapshot-restore')).toMatchObject({
       token: 'homelab-restored',
       flags: [
         ...['--name', 'pi1', '--initial-cluster'],

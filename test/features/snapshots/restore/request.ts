@@ -8,6 +8,7 @@ export const RESTORE: RestoreRequest = {
   begunAt: 0,
   file: 'homelab.db',
   revision: 1234,
+  revisionBump: 600_000_000_000,
   token: 'homelab-restored',
   isConfirmed: false,
   command: 'etcd-wizard snapshot restore homelab homelab.db',

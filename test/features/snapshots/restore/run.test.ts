@@ -4,11 +4,10 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
 import { buildRequest, type RestoreOptions } from '../../../../src/features/snapshots/restore/run.ts';
-import { formatPlan } from '../../../../src/plan/render.ts';
 import { openProfile } from '../../../../src/profile/store.ts';
 import { ClusterState } from '../../../../src/state/cluster.ts';
 import { fakeIo } from '../../../commands/app/fake-io.ts';
-import { healthyWorld, newWorld } from '../../../plan/fixtures.ts';
+import { newWorld } from '../../../plan/fixtures.ts';
 import { Home } from '../../../support/home.ts';
 import { MemoryEtcd } from '../../../support/memory-etcd.ts';
 import { planOperation } from '../../plans.ts';
@@ -25,19 +24,6 @@ async function request(more: string, options: RestoreOptions = {}) {
   return buildRequest(io, await openProfile(io, profile), 'homelab', { file, asks: false, ...options });
 }
 
-it.each([
-  ['consumers: [etcdctl]', false],
-  ['consumers: [etcdctl, patroni, prometheus]', false],
-  ['consumers: [etcdctl, k3s]', true],
-  ['consumers: [{ kind: kubeadm, hosts: [{ address: 10.0.0.9 }] }]', true],
-  ['runtime: static-pod', true],
-  ['topology: stacked', true],
-])('lets revisions go on if a Kubernetes may remember them: %s', async (more, expected) => {
-  const { operation } = await request(more);
-  const plan = formatPlan(planOperation(healthyWorld(), operation)).join('\n');
-  expect(plan.includes('Kubernetes remembers the revisions')).toBe(expected);
-});
-
 it.each<[string, string, RestoreOptions, string]>([
   ['another cluster’s name', '', { over: 'attic' }, '--over specifies attic, but the cluster is named homelab.'],
   [
@@ -53,7 +39,14 @@ it.each<[string, string, RestoreOptions, string]>([
 describe('the token of the restored cluster', () => {
   const state = new ClusterState(io.paths.state, 'homelab');
   const checksum = createHash('sha256').update(new MemoryEtcd().formatSnapshot()).digest('hex');
-  const BEGUN = { checksum, token: 'homelab-begun', begunAt: 7, command: 'go on', exchanges: true as const };
+  const BEGUN = {
+    checksum,
+    token: 'homelab-begun',
+    revisionBump: 5,
+    begunAt: 7,
+    command: 'go on',
+    exchanges: true as const,
+  };
   afterEach(() => state.saveRestore(undefined));
 
   /** @returns what the restore records when it begins */
@@ -67,12 +60,18 @@ describe('the token of the restored cluster', () => {
 
   it('is new for a first run', async () => {
     const token = expect.stringMatching(/^homelab-[0-9a-f]{8}$/);
-    expect(await begin()).toEqual({ checksum, token, begunAt: expect.any(Number), command: expect.any(String) });
+    const [begunAt, revisionBump] = [expect.any(Number), expect.any(Number)];
+    expect(await begin()).toEqual({ checksum, token, revisionBump, begunAt, command: expect.any(String) });
   });
 
   it('is that of an interrupted run with the same snapshot', async () => {
     await state.saveRestore(BEGUN);
-    expect(await begin()).toMatchObject({ token: 'homelab-begun', begunAt: 7, exchanges: true });
+    expect(await begin()).toMatchObject({ token: 'homelab-begun', revisionBump: 5, begunAt: 7, exchanges: true });
+  });
+
+  it('is new if the record does not say how far the finished hosts have raised the revision', async () => {
+    await state.saveRestore({ ...BEGUN, revisionBump: undefined });
+    expect(await begin()).toMatchObject({ token: expect.not.stringContaining('begun'), exchanges: true });
   });
 
   it('is new for another snapshot, whose members may have lost their data all the same', async () => {

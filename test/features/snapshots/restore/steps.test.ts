@@ -10,17 +10,17 @@ const { state } = new RequestHome();
 
 it('a restore can be given up until members stop, and blocks other commands only until they have the new data', async () => {
   const { begin, beforeRound } = createRestore({ ...RESTORE, memberIds: ['a1'] });
-  const { checksum, token, begunAt, command } = RESTORE;
+  const { checksum, token, revisionBump, begunAt, command } = RESTORE;
   const resolved = { token, versions: {} };
   const context = { state, plan: { resolved }, record: async () => {} } as unknown as ApplyContext;
   await begin?.(context as never, new Map());
   await beforeRound?.(context, 0);
-  expect((await state.read()).restore).toEqual({ checksum, token, begunAt, command });
+  expect((await state.read()).restore).toEqual({ checksum, token, revisionBump, begunAt, command });
   await beforeRound?.(context, 1);
   expect((await state.read()).restore?.exchanges).toBe(true);
   await beforeRound?.(context, 3);
   expect(await state.read()).toMatchObject({ resolved, memberIds: ['a1'] });
-  expect((await state.read()).restore).toEqual({ checksum, token, begunAt, command });
+  expect((await state.read()).restore).toEqual({ checksum, token, revisionBump, begunAt, command });
 });
 
 it('the new data is put in place, or the host’s reason is shown', async () => {
