@@ -18,6 +18,7 @@ import type {
   DownloadCheck,
   FoundCa,
   HostAddress,
+  HostAnswer,
   ResolvedNames,
   WizardContext,
   WizardDraft,
@@ -58,6 +59,7 @@ export type HostProbe =
       hostname?: string;
       hasKubelet?: boolean;
       hasDataDisk?: boolean;
+      member?: HostAnswer['member'];
     }
   | {
       state: 'failed';

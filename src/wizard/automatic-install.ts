@@ -19,7 +19,9 @@ import type { Answers, DownloadCheck, Hint } from './types.ts';
  * Says why the distribution's etcd package should not be used on these hosts. Undefined if the package is fine, if no
  * release could replace it, or if no host has been inspected yet.
  */
-function findObjection({ hosts = [] }: Answers): string | undefined {
+function findObjection({ name, hosts = [] }: Answers): string | undefined {
+  // Only an upgrade changes the release of a cluster that exists already.
+  if (hosts.some(({ member }) => member !== undefined && member.cluster === name)) return undefined;
   const sources = hosts.flatMap(({ etcd }) => etcd ?? []);
   // "elsewhere": the user has deliberately installed an etcd that is not from the package.
   if (sources.some(({ from }) => from === 'elsewhere')) return undefined;

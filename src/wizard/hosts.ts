@@ -130,6 +130,7 @@ const clearProbeResults = ({
   hostname: _hostname,
   hasKubelet: _hasKubelet,
   hasDataDisk: _hasDataDisk,
+  member: _member,
   ...host
 }: HostAnswer): HostAnswer => host;
 

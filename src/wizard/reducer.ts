@@ -146,13 +146,11 @@ function updateDependentAnswers(id: QuestionId, before: Answers, answers: Answer
 }
 
 /** The host may have been changed or removed while its connection test ran. */
-function recordHostProbe(
-  state: WizardState,
-  { host, ca, arch, addresses, etcd, hostname, hasKubelet, hasDataDisk }: Extract<WizardAction, { type: 'seenHost' }>,
-): WizardState {
+function recordHostProbe(state: WizardState, probe: Extract<WizardAction, { type: 'seenHost' }>): WizardState {
+  const { host, ca, arch, addresses, etcd, hostname, hasKubelet, hasDataDisk, member } = probe;
   const hosts = state.answers.hosts?.map((each) =>
     getProbeKey(each) === getProbeKey(host)
-      ? { ...each, ca, arch, addresses, etcd, hostname, hasKubelet, hasDataDisk }
+      ? { ...each, ca, arch, addresses, etcd, hostname, hasKubelet, hasDataDisk, member }
       : each,
   );
   return hosts === undefined ? state : { ...state, answers: { ...state.answers, hosts: applyHostnames(hosts) } };

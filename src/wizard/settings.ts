@@ -32,11 +32,10 @@ export function openSettings(file: ProfileFile): WizardDraft {
  * Applies to the profile only what differs between the two sets of answers. Fields without a question stay as they are.
  */
 export function changeSettings(file: ProfileFile, before: Answers, after: Answers): ProfileFile {
-  // `hasDataDisk` is cleared because it affects the choice of the data directory, which must not change.
   const build = (answers: Answers) => ({
     // This section is always present, so that it is merged field by field. It may have fields without a question.
     certificates: {},
-    ...buildProfile({ ...answers, hosts: answers.hosts?.map((host) => ({ ...host, hasDataDisk: undefined })) }),
+    ...buildProfile(answers),
   });
   const edited = mergeChange(file, build(before), build(after)) as ProfileFile;
   // Answers hold only the clients' names, so their other fields are put back.

@@ -1,9 +1,10 @@
 /** Builds a profile from the wizard's answers. Each question writes its own part; untouched defaults are left out. */
 import { isObject } from '../base/objects.ts';
 import { restoreClientFields } from '../profile/client-access.ts';
+import { usesStaticPods } from '../profile/kubeadm.ts';
 import type { ProfileFile } from '../profile/schema.ts';
 import { QUESTIONS } from './questions.ts';
-import type { Answers, Question } from './types.ts';
+import type { Answers, HostAnswer, Question } from './types.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -37,18 +38,19 @@ export function buildProfile(answers: Answers): ProfileFile {
   return restoreClientFields(file, answers.cloned?.certificates?.clients);
 }
 
-/** The data directory for a new cluster. It is outside /var/lib/etcd, which "kubeadm reset" empties on any host. */
 export const getOwnDataDir = (name: string): string => `/var/lib/etcd-data/${name}`;
 
 /**
- * A new cluster gets its own data directory only if the connection tests showed that no host has a disk mounted at
- * /var/lib/etcd. Static pods keep the default, because "kubeadm reset" would find their data anywhere.
+ * A new cluster's data stays out of /var/lib/etcd, which "kubeadm reset" empties on any host. The profile's default
+ * remains where a host has a disk or this cluster's data there, and for static pods, whose data that command finds
+ * anywhere.
  */
-function chooseDataDir({ name = '', hosts = [], topology, runtime }: Answers): Fields {
-  const isStaticPod = topology === 'stacked' || runtime === 'static-pod';
-  const mayHaveDataDisk = hosts.some(({ hasDataDisk }) => hasDataDisk !== false);
-  if (isStaticPod || mayHaveDataDisk) return {};
-  return { etcd: { dataDir: getOwnDataDir(name) } };
+function chooseDataDir(answers: Answers): Fields {
+  const { name = '', hosts = [] } = answers;
+  const dataDir = getOwnDataDir(name);
+  const needsDefault = ({ hasDataDisk, member }: HostAnswer) =>
+    hasDataDisk === true || (member?.cluster === name && member.dataDir !== dataDir);
+  return usesStaticPods(answers) || hosts.some(needsDefault) ? {} : { etcd: { dataDir } };
 }
 
 /** The part of the profile for one answer. A `profileField` such as `ca.vault.mount` becomes nested objects. */

@@ -66,8 +66,10 @@ export interface HostAnswer {
   hostname?: string;
   /** From the connection test. */
   hasKubelet?: boolean;
-  /** From the connection test: /var/lib/etcd is a disk of its own. */
+  /** From the connection test: a disk is mounted, or expected by /etc/fstab, at or below /var/lib/etcd. */
   hasDataDisk?: boolean;
+  /** From the connection test: etcd-wizard has already set up a member there. */
+  member?: { cluster: string; dataDir: string | undefined };
   /** The user gave no name, so the member's name follows `hostname`. */
   isUnnamed?: true;
 }
@@ -285,7 +287,7 @@ export type WizardAction =
   /** Result of the connection test for the host with this address and login. */
   | ({ type: 'seenHost'; host: Pick<HostAnswer, 'address' | 'ssh'>; ca: FoundCa | undefined } & Pick<
       HostAnswer,
-      'arch' | 'addresses' | 'etcd' | 'hostname' | 'hasKubelet' | 'hasDataDisk'
+      'arch' | 'addresses' | 'etcd' | 'hostname' | 'hasKubelet' | 'hasDataDisk' | 'member'
     >)
   | { type: 'seenCa'; file: string; ca: CaFile }
   /** Whether etcd's releases can be downloaded: '' or the reason why not. */

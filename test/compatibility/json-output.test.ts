@@ -21,6 +21,7 @@ const VAULT =
   'ca: { source: vault, vault: { address: "https://127.0.0.1:1", auth: token, mount: pki, roles: { server: etcd, peer: etcd, client: etcd } } }\n';
 
 beforeAll(async () => {
+  home.refuseSsh();
   await writeFile(join(home.path, 'unreachable.yaml'), PROFILE);
   await writeFile(join(home.path, 'vault.yaml'), PROFILE + VAULT);
   await writeFile(join(home.path, 'invalid.yaml'), PROFILE.replace('homelab', 'Home Lab'));

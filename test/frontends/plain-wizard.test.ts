@@ -66,7 +66,12 @@ it('the plain wizard takes one archive per host architecture and rejects one wit
     },
     { probeHost: async ({ address }) => ({ lines: [], arch: address === '10.0.11.1' ? 'arm64' : 'amd64' }) },
   );
-  expect(profile.etcd).toEqual({ install: 'archive', version: '3.5.33', archives: [{ arch: 'arm64', path: archive }] });
+  expect(profile.etcd).toEqual({
+    dataDir: `/var/lib/etcd-data/${profile.name}`,
+    install: 'archive',
+    version: '3.5.33',
+    archives: [{ arch: 'arm64', path: archive }],
+  });
   for (const words of [
     'Which etcd version should the hosts get?  (a version to download, or your own archives: one per architecture, arm64 (pi1), amd64 (pi2))',
     '✗ The name "etcd.tar.gz" does not include an architecture',

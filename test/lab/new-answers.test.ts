@@ -1,18 +1,24 @@
 /** Without screens: a cluster from a file of answers in one command, and the whole way through numbered menus with TERM=dumb. */
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { NEW_CLUSTER_RELEASE } from '../../src/etcd/new-cluster-release.ts';
+import { DEFAULT_ETCD } from '../setup/etcd.ts';
 import { answerLines } from './answer-wizard.ts';
 import { Lab } from './lab.ts';
+import { serveReleases } from './mirror.ts';
 import { Screen } from './screen.ts';
 
 let lab: Lab;
 beforeAll(async () => {
-  lab = await Lab.start({ hosts: 4 });
+  lab = await Lab.start({ hosts: 5 });
 });
 afterAll(async () => await lab?.stop());
 
 it('new --answers - --yes builds a healthy cluster from one JSON answer file and reports JSON lines', async () => {
   const answers = { name: 'homelab', hosts: ['pi@10.77.0.11', 'pi@10.77.0.12', 'pi@10.77.0.13'] };
-  const made = await lab.run(['new', '--answers', '-', '--yes', '--json'], { input: JSON.stringify(answers) });
+  const env = await serveReleases(lab, DEFAULT_ETCD);
+  const made = await lab.run(['new', '--answers', '-', '--yes', '--json'], { input: JSON.stringify(answers), env });
   expect(made, made.stderr).toMatchObject({ code: 0 });
   const events = made.stdout
     .trim()
@@ -20,6 +26,9 @@ it('new --answers - --yes builds a healthy cluster from one JSON answer file and
     .map((line) => JSON.parse(line));
   expect(events[0]).toMatchObject({ type: 'saved', name: 'homelab' });
   expect(events.at(-1)).toMatchObject({ type: 'finished', outcome: 'healthy' });
+  // The hosts' own etcd is end-of-life.
+  expect(await lab.host(0).sh('/proc/$(pidof etcd)/exe --version')).toContain(NEW_CLUSTER_RELEASE);
+  expect(await lab.host(0).sh('ls /var/lib/etcd-data/homelab/member')).toContain('wal');
 });
 
 it('--plain shows health, certificates, hand-offs and a replay with nothing to do through a pipe', async () => {
@@ -76,4 +85,15 @@ it('TERM=dumb runs the app as numbered menus from the first question to a health
   } finally {
     await screen.close();
   }
+});
+
+it('new --yes can be repeated with a missing sudo password, and keeps the package without a download', async () => {
+  const args = ['new', '--name', 'shed', '--hosts', 'pat@10.77.0.15', '--yes'];
+  expect(await lab.run(args)).toMatchObject({ code: 64, stderr: expect.stringContaining('--sudo-password-file') });
+  const file = join(lab.controller.home, 'sudo-password');
+  await writeFile(file, 'correct horse\n', { mode: 0o600 });
+  const made = await lab.run([...args, '--sudo-password-file', file]);
+  expect(made.code, made.stderr).toBe(0);
+  expect(await lab.host(4).sh('/proc/$(pidof etcd)/exe --version')).toContain('3.4.');
+  expect(await lab.host(4).sh('ls /var/lib/etcd-data/shed/member')).toContain('wal');
 });

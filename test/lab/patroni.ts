@@ -137,7 +137,7 @@ export class Patroni {
   /** Erases etcd's data, and waits until the primary has demoted itself. */
   loseEtcd(): Promise<void> {
     const members = this.#lab.hosts.filter((host) => !this.hosts.includes(host));
-    const erase = (host: Host) => host.exec('systemctl stop etcd; rm -rf /var/lib/etcd/homelab/member');
+    const erase = (host: Host) => host.exec('systemctl stop etcd; rm -rf /var/lib/etcd*/homelab/member');
     return this.loseQuorum(() => Promise.all(members.map(erase)));
   }
 

@@ -1,5 +1,5 @@
 /** Runs command lines as a user does, with a home of its own and nothing of this process's environment. */
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PassThrough, Readable } from 'node:stream';
@@ -97,6 +97,12 @@ export class Home {
   clear(...names: string[]): void {
     const all = names.length > 0 ? names : readdirSync(this.path);
     for (const name of all) rmSync(join(this.path, name), { recursive: true, force: true });
+  }
+
+  /** Sends the logins to all hosts to a closed port of this machine. */
+  refuseSsh(): void {
+    mkdirSync(join(this.path, '.ssh'), { recursive: true });
+    writeFileSync(join(this.path, '.ssh/config'), 'Host *\n  HostName 127.0.0.9\n  Port 1\n');
   }
 
   protected environment({ env = {}, withoutHome = false }: CommandOptions): Record<string, string> {

@@ -27,6 +27,16 @@ describe('the settings of a saved cluster', () => {
     expect({ ...changed, certificates: others }).toEqual({ ...file, certificates: former });
   });
 
+  it.each([{ dataDir: '/srv/etcd', token: 'lab-1' }, { token: 'lab-1' }])(
+    'keep the data directory when the source of etcd changes: %j',
+    (etcd) => {
+      const hosts = [{ name: 'pi1', address: '10.0.0.1' }];
+      const file: ProfileFile = { schemaVersion: 1, name: 'lab', hosts, etcd: { ...etcd, install: 'package' } };
+      const { answers } = openSettings(file);
+      expect(changeSettings(file, answers, { ...answers, install: 'auto' }).etcd).toEqual(etcd);
+    },
+  );
+
   it('keep the limits of the other clients when one is added', () => {
     const clients = [{ commonName: 'root' }, { commonName: 'sensor', access: [] }];
     const hosts = [{ name: 'pi1', address: '10.0.0.1' }];

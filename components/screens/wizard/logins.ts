@@ -15,12 +15,8 @@ export function useLogins(
   hosts: readonly HostAnswer[],
   dispatch: (action: WizardAction) => void,
 ) {
-  const probes = useProbes(
-    services,
-    prompts,
-    hosts,
-    (host, { ca, arch, addresses, etcd, hostname, hasKubelet, hasDataDisk }) =>
-      dispatch({ type: 'seenHost', host, ca, arch, addresses, etcd, hostname, hasKubelet, hasDataDisk }),
+  const probes = useProbes(services, prompts, hosts, (host, probe) =>
+    dispatch({ type: 'seenHost', host, ca: undefined, ...probe }),
   );
   /** The list is complete, and some hosts are still connecting. */
   const [isWaiting, setWaiting] = useState(false);
@@ -59,6 +55,7 @@ export function useLogins(
     probes,
     failed,
     isDeciding,
+    isConnecting,
     isWaiting,
     notice: prompts.keyNotice,
     /** Continues with the next question, at once or when all hosts have accepted the login. */

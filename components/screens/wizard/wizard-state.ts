@@ -16,11 +16,12 @@ export interface WizardStateOptions {
   onSaved(profile: ProfileFile, draft: WizardDraft): void;
 }
 
-export function useWizardState(options: WizardStateOptions, start: () => WizardState) {
+/** @param postpone called before the profile is saved. If it returns true, the last question stays open with its text */
+export function useWizardState(options: WizardStateOptions, start: () => WizardState, postpone: () => boolean) {
   const { services } = options;
   const [state, setState] = useState(start);
   const [error, setError] = useState<unknown>();
-  const latestOptions = useLatest(options);
+  const latestOptions = useLatest({ ...options, postpone });
   // Several fields may change before the next render, so actions apply to the latest state, `latest.current`. That
   // state's own `current` is the id of the open question.
   const latest = useLatest(state);
@@ -48,7 +49,10 @@ export function useWizardState(options: WizardStateOptions, start: () => WizardS
           if (latest.current.current === 'caFile') show(acceptCaFile(latest.current, file, ca));
         });
       else if (next.status !== 'done') show(next);
-      else if (!isSubmitted.current) {
+      else if (latestOptions.current.postpone()) {
+        if (action.type === 'next' && action.text !== undefined)
+          show(reduce(latest.current, { type: 'type', text: action.text }));
+      } else if (!isSubmitted.current) {
         isSubmitted.current = true;
         submit(latestOptions.current, next).catch((thrown: unknown) => {
           isSubmitted.current = false;

@@ -50,7 +50,14 @@ function WizardQuestions(props: WizardProps & { context: WizardContext; draft: W
   const { columns } = useWindowSize();
   // The essentials are hosts, topology and CA. The rest keeps its defaults until the user changes them.
   const context: WizardContext = { ...props.context, asksEssentialsOnly: true };
-  const { state, setState, dispatch, error, dismissError } = useWizardState(props, () => startWizard(context, draft));
+  // With preset answers or a draft, the user can finish before the connection tests that decide release and data directory.
+  const waitForLogins = (): boolean => {
+    const mustWait = settingsOf === undefined && logins.isConnecting;
+    if (mustWait) logins.finish();
+    return mustWait;
+  };
+  const start = () => startWizard(context, draft);
+  const { state, setState, dispatch, error, dismissError } = useWizardState(props, start, waitForLogins);
   const [isResumed, setResumed] = useState(draft !== undefined);
   const [isWhyShown, showWhy] = useState(false);
   const prompt = usePrompt(prompts);

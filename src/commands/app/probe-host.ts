@@ -10,11 +10,14 @@ import { flatten } from '../../base/nested.ts';
 import { nameProgram } from '../../base/program-name.ts';
 import { quote } from '../../base/quote.ts';
 import { getGoArch } from '../../etcd/arch.ts';
+import { parseEnvironmentFile } from '../../etcd/environment-file.ts';
 import { findEtcdSource } from '../../etcd/packages.ts';
+import { CONFIGURATIONS, readClusterName } from '../../etcd/render.ts';
+import { readYaml } from '../../etcd/yaml.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { INTERNAL_INTERFACE, listOwnAddresses } from '../../hosts/own-addresses.ts';
 import { getRootAccessCommand } from '../../hosts/service-commands.ts';
-import type { ConnectQuestions } from '../../hosts/transport.ts';
+import type { ConnectQuestions, Transport } from '../../hosts/transport.ts';
 import { getShortHostname } from '../../plan/etc-hosts.ts';
 import { isPackageDefault } from '../../plan/foreign-etcd.ts';
 import { getClockCommands, getShiftCommands } from '../../plan/preflight/time-service.ts';
@@ -22,13 +25,15 @@ import { hostSchema, type ProfileFile } from '../../profile/schema.ts';
 import { buildConnectOptions } from '../../runner/connect-options.ts';
 import { CA_FACTS, findCaInFacts } from '../../runner/find-ca.ts';
 import { validateAddress } from '../../wizard/hosts.ts';
-import type { HostAddress } from '../../wizard/types.ts';
+import type { HostAddress, HostAnswer } from '../../wizard/types.ts';
 
 /** Beyond this, new certificates may be "not yet valid". The plan uses the same limit. */
 const MAX_SKEW_MS = 30_000;
 
 /** The interval of keepalives while a host is watched. Three missed ones end the connection. */
 const KEEPALIVE_MS = 2_000;
+
+const PACKAGE_DATA = '/var/lib/etcd';
 
 /**
  * @param onLost absent: disconnects after the test. Otherwise the connection stays open until the signal aborts, and this
@@ -45,7 +50,6 @@ export async function probeHost(
   onWait?: (reason: string) => void,
 ): Promise<HostProbe> {
   const { openTransport } = await import('../../hosts/connect.ts');
-  const { gatherFacts } = await import('../../hosts/facts.ts');
   let hasEnded = false;
   let isWatching = false;
   // A connection is queued while it waits for its turn at the password prompt.
@@ -61,43 +65,76 @@ export async function probeHost(
   });
   onWait?.(t`checking the system`);
   try {
-    const facts = await gatherFacts(
-      transport,
-      {
-        ...CA_FACTS,
-        mounts: ['/', '/var/lib', '/var/lib/etcd'],
-        names: host.dnsNames ?? [],
-        services: ['etcd'],
-        installs: true,
-      },
-      { signal },
-    );
-    // The number of stored keys tells the empty member that a package starts from an etcd that is in use.
-    if (facts.etcdProcesses.length > 0)
-      await (await import('../../engine/gather.ts')).countForeignKeys(transport, facts);
-    const ca = await findCaInFacts(facts.files);
+    const probe = await inspectForWizard(transport, host, signal);
     isWatching = onLost !== undefined && !hasEnded && !signal.aborted;
     if (isWatching) signal.addEventListener('abort', () => void transport.close(), { once: true });
-    return {
-      state: 'ok',
-      summary: listOwnAddresses().includes(host.address)
-        ? t`this computer: ${formatSummary(facts)}`
-        : formatSummary(facts),
-      warnings: listWarnings(facts, host.address),
-      arch: cleanLine(getGoArch(facts)),
-      addresses: listReachableAddresses(facts),
-      etcd: findEtcdSource(facts),
-      hostname: cleanLine(getShortHostname(facts)),
-      hasKubelet: facts.kubelet !== undefined,
-      hasDataDisk: findMountPoint(facts, '/var/lib/etcd') !== findMountPoint(facts, '/var/lib'),
-      ...(ca !== undefined && { ca }),
-    };
+    return probe;
   } finally {
     if (!isWatching) await transport.close();
   }
 }
 
-const findMountPoint = ({ mounts }: HostFacts, path: string) => mounts.find((each) => each.path === path)?.point;
+/** The test itself, over an open connection. @throws WizardError if the host cannot be inspected */
+export async function inspectForWizard(
+  transport: Transport,
+  host: ProfileFile['hosts'][number],
+  signal: AbortSignal,
+): Promise<Extract<HostProbe, { state: 'ok' }>> {
+  const { gatherFacts } = await import('../../hosts/facts.ts');
+  const facts = await gatherFacts(
+    transport,
+    {
+      ...CA_FACTS,
+      files: [...CA_FACTS.files, ...CONFIGURATIONS],
+      mounts: ['/', '/var/lib', PACKAGE_DATA],
+      names: host.dnsNames ?? [],
+      services: ['etcd'],
+      installs: true,
+    },
+    { signal },
+  );
+  // The number of stored keys tells the empty member that a package starts from an etcd that is in use.
+  if (facts.etcdProcesses.length > 0) await (await import('../../engine/gather.ts')).countForeignKeys(transport, facts);
+  const ca = await findCaInFacts(facts.files);
+  const member = findMember(facts);
+  return {
+    state: 'ok',
+    summary: listOwnAddresses().includes(host.address)
+      ? t`this computer: ${formatSummary(facts)}`
+      : formatSummary(facts),
+    warnings: listWarnings(facts, host.address),
+    arch: cleanLine(getGoArch(facts)),
+    addresses: listReachableAddresses(facts),
+    etcd: findEtcdSource(facts),
+    hostname: cleanLine(getShortHostname(facts)),
+    hasKubelet: facts.kubelet !== undefined,
+    hasDataDisk: hasDataDisk(facts),
+    ...(ca !== undefined && { ca }),
+    ...(member !== undefined && { member }),
+  };
+}
+
+/** A disk that is not mounted yet counts too, so that the plan stops for it. */
+function hasDataDisk({ mounts, mountPoints }: HostFacts): boolean {
+  const findMountPoint = (path: string) => mounts.find((each) => each.path === path)?.point;
+  const points = [...(mountPoints?.mounted ?? []), ...(mountPoints?.inFstab ?? [])];
+  // The first test also finds a link to another disk.
+  return (
+    findMountPoint(PACKAGE_DATA) !== findMountPoint('/var/lib') ||
+    points.some((point) => `${point}/`.startsWith(`${PACKAGE_DATA}/`))
+  );
+}
+
+function findMember({ files }: HostFacts): HostAnswer['member'] {
+  for (const path of CONFIGURATIONS) {
+    const text = files[path]?.content ?? '';
+    const cluster = readClusterName(text);
+    if (cluster === undefined) continue;
+    const variables = path.endsWith('.conf') ? parseEnvironmentFile(text) : readYaml(text);
+    return { cluster, dataDir: variables?.ETCD_DATA_DIR };
+  }
+  return undefined;
+}
 
 /** "Raspberry Pi OS 13, arm64, systemd, clock +0.1 s" */
 function formatSummary(facts: HostFacts): string {

@@ -11,10 +11,12 @@ import type { CommandIo } from '../../frontends/io.ts';
 import { canUseInk } from '../../frontends/run.ts';
 import { canAsk } from '../../runner/confirm.ts';
 import { toFilledDraft } from '../../wizard/answers-file.ts';
+import { findFallbackRelease } from '../../wizard/automatic-install.ts';
 import { reduce } from '../../wizard/reducer.ts';
 import { buildProfile } from '../../wizard/to-profile.ts';
 import { createAppServices } from '../app/services.ts';
 import { createConsentError, formatRemarks, type NewOptions, readPresetAnswers } from './answers.ts';
+import { runChecks } from './checks.ts';
 import { needsVaultSetup, runPlainWizard, setUpTimer } from './plain.ts';
 
 /**
@@ -36,18 +38,23 @@ export async function createFromAnswers(commandIo: CommandIo, options: NewOption
     return (await import('../app/open.ts')).openAppAt(io, { start: 'new', draft: draft });
   }
   if (!io.flags.yes && options.saveOnly !== true) throw createConsentError();
+  const state = await runChecks(io, filled.state, options, services);
   // Confirms the wizard's last page, the review, as a user would.
-  const { answers, status, error } = reduce(filled.state, { type: 'next' });
+  const { answers, status, error } = reduce(state, { type: 'next' });
   if (status !== 'done')
     throw new WizardError('bad-input', t`The answers do not produce a valid profile.`, { why: error });
   const profile = buildProfile(answers);
-  for (const line of formatRemarks(filled)) io.err(line);
+  for (const line of formatRemarks({ ...filled, state })) io.err(line);
   const path = cleanLine(await services.saveProfile(profile));
   if (options.saveOnly) return reportSaved(io, profile.name, path);
   if (io.flags.json) io.out(formatJsonLine({ type: 'saved', name: profile.name, path }));
   else io.err(t`Saved as ${path}`);
   if (needsVaultSetup(answers)) throw createVaultSetupError(profile.name);
-  const code = await replayOperation.run(io, profile.name, { ...options, downloadProblem: answers.downloadProblem });
+  const code = await replayOperation.run(io, profile.name, {
+    ...options,
+    downloadProblem: answers.downloadProblem,
+    fallbackRelease: findFallbackRelease(answers),
+  });
   // The user chose to have this computer renew the certificates on a timer.
   if (answers.certificates === 'renewed') await setUpTimer(io, profile.name, options);
   return code;

@@ -41,7 +41,8 @@ export async function runPlainWizard(
   const io: CommandIo = { ...given, remembered: given.remembered ?? new RememberedSecrets() };
   const services = createAppServices(io);
   const prompter = createPrompter(io);
-  const interaction = await createInteraction(io);
+  const prompts = await createInteraction(io);
+  const interaction = access.acceptNewHostKeys ? { ...prompts, acceptHostKey: async () => true } : prompts;
   const context = await services.loadWizardContext();
   const probes = new Map<string, HostProbe>();
   const options: PlainWizardOptions = {
@@ -49,6 +50,7 @@ export async function runPlainWizard(
     context: { ...context, takenNames: context.takenNames.filter((name) => name !== savedName) },
     ...(preset === undefined ? { draft: await services.loadDraft() } : { preset }),
     listFailed: (hosts) => listFailedHosts(hosts, (host) => probes.get(getProbeKey(host))),
+    listUntested: (hosts) => hosts.filter((host) => !probes.has(getProbeKey(host))),
     probeHost: async (host) => {
       const probe = await services.probeHost(toProfileHost(host), interaction, io.signal);
       const lines = wrapLines(formatProbe(host.name, probe), prompter.cells);

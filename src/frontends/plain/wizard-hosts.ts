@@ -121,7 +121,7 @@ async function finishHosts(prompter: Prompter, state: WizardState, options: Plai
 }
 
 /** Tests hosts one after the other and stores the results. */
-async function probeHosts(
+export async function probeHosts(
   prompter: Prompter,
   state: WizardState,
   hosts: readonly HostAnswer[],

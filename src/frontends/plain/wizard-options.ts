@@ -23,8 +23,13 @@ export interface PlainWizardOptions
   probeHost(
     host: HostAnswer,
   ): Promise<
-    { lines: string[]; refusesLogin?: boolean | undefined } & Pick<HostAnswer, 'ca' | 'arch' | 'addresses' | 'etcd'>
+    { lines: string[]; refusesLogin?: boolean | undefined } & Pick<
+      HostAnswer,
+      'ca' | 'arch' | 'addresses' | 'etcd' | 'hasDataDisk' | 'member'
+    >
   >;
+  /** The hosts that this run has not tested yet, such as those from flags or a draft. */
+  listUntested?(hosts: readonly HostAnswer[]): HostAnswer[];
   /** The hosts whose last connection test failed. Absent: the wizard does not ask about them. */
   listFailed?(hosts: readonly HostAnswer[]): FailedHost[];
   /** Tests the chosen CA. @returns the lines to print */

@@ -27,7 +27,7 @@ import type { Answers, WizardDraft, WizardState } from '../../wizard/types.ts';
 import { isInputEnded } from './lines.ts';
 import type { Prompter } from './prompter.ts';
 import { dropRepeated, getPreset, goBack, handleShortcut, printError } from './wizard-answers.ts';
-import { askHosts, askNames, askSans } from './wizard-hosts.ts';
+import { askHosts, askNames, askSans, probeHosts } from './wizard-hosts.ts';
 import type { PlainWizardOptions } from './wizard-options.ts';
 
 const HELP = t`Enter accepts the default in [ ], ? explains a question, < goes back. Ctrl-C quits and saves your answers.`;
@@ -49,16 +49,12 @@ export async function askWizardQuestions(
   let previous: WizardState | undefined;
   while (state.status === 'asking') {
     shownStep = printStepTitle(prompter, state, shownStep);
-    // Checks that etcd's release can be downloaded. The review does so too, because the wizard resumes there after a
-    // declined plan.
-    const needsDownload = shownStep === 'install' || shownStep === 'review';
-    const download = needsDownload ? findUncheckedDownload(state.answers) : undefined;
-    if (download !== undefined)
-      state = reduce(state, { type: 'seenDownload', ...(await options.checkDownload(download)) });
-    // After an error or an added host the question is still visible.
-    const again: boolean = state !== previous && state.current === previous?.current;
-    previous = state;
     try {
+      // The review needs these checks too, because the wizard starts there with preset answers or after a declined plan.
+      if (shownStep === 'install' || shownStep === 'review') state = await completeChecks(prompter, state, options);
+      // After an error or an added host the question is still visible.
+      const again: boolean = state !== previous && state.current === previous?.current;
+      previous = state;
       state = endWithReview(state, await askQuestion(prompter, state, options, again));
     } catch (error) {
       throw explainEarlyEnd(prompter, state, error);
@@ -69,6 +65,15 @@ export async function askWizardQuestions(
   if (state.status === 'done') return state.answers;
   if (toDraft(state) !== undefined) prompter.print(DRAFT_SAVED);
   return undefined;
+}
+
+/** Runs the outstanding checks on which the release and the data directory depend. */
+async function completeChecks(prompter: Prompter, state: WizardState, options: PlainWizardOptions) {
+  const untested = options.listUntested?.(state.answers.hosts ?? []) ?? [];
+  const tested = await probeHosts(prompter, state, untested, options);
+  const release = findUncheckedDownload(tested.answers);
+  if (release === undefined) return tested;
+  return reduce(tested, { type: 'seenDownload', ...(await options.checkDownload(release)) });
 }
 
 /** Prints the title of the current step, unless it is `shownStep`. @returns the current step's id */

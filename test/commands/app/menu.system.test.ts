@@ -12,6 +12,7 @@ const home = new BuiltHome();
 const draft = () => readFile(join(home.path, '.local/state/etcd-wizard/wizard-draft.json'), 'utf8');
 
 beforeAll(async () => {
+  home.refuseSsh();
   // Leaves a draft.
   expect((await home.run(['--plain'], { input: 'new cluster\ngarage\n' })).code).toBe(64);
 });

@@ -18,6 +18,7 @@ const HOSTS = ['--hosts', 'pi@10.0.11.1,pi@10.0.21.1', '--hosts', 'pi@10.0.31.1'
 
 beforeEach(async () => {
   home.clear();
+  home.refuseSsh();
   await writeFile(
     at('lab.yaml'),
     `# a cluster of three
@@ -79,7 +80,7 @@ describe('new --save-only', () => {
     const args = ['new', '--answers', '-', '--save-only', '--json'];
     const input = await readFile(at('lab.json'));
     const made = await home.run(args, { input });
-    expect(made).toMatchObject({ code: 0, stderr: '' });
+    expect(made).toMatchObject({ code: 0, stderr: expect.stringMatching(/^▲ Could not check pi1.*\n$/) });
     expect(JSON.parse(made.stdout)).toEqual({ name: 'jason', path: saved('jason') });
     const again = await home.run(args, { input });
     expect(again.code).toBe(65);
@@ -114,7 +115,7 @@ it('new recreates a profile from the answers that profile export writes', async 
   const made = await home.run(['new', '--answers', file, '--name', 'again', '--save-only']);
   expect(made.code, made.stderr).toBe(0);
   const text = async (name: string) => (await home.run(['profile', 'show', name])).stdout.replace(/^#.*$/gm, '');
-  expect((await text('again')).replace('name: again', 'name: lab')).toBe(await text('lab'));
+  expect((await text('again')).replaceAll(/(name: |etcd-data\/)again/g, '$1lab')).toBe(await text('lab'));
   expect((await home.run(['profile', 'export', 'lab', '--answers', '--json'])).stdout).toMatch(/^\{"text":"# Answers/);
 });
 
@@ -162,17 +163,13 @@ describe('new with invalid answers', () => {
   });
 });
 
-it('new --yes saves the profile, starts the replay, and prints its error', async () => {
+it('new --yes saves nothing if it cannot check a host, so that it can be repeated', async () => {
   const hosts = [{ name: 'far', address: '10.0.11.1', ssh: { host: '127.0.0.9', port: 1 } }];
   const input = JSON.stringify({ name: 'far', hosts });
   const result = await home.run(['new', '--answers', '-', '--yes', '--json'], { input });
   expect(result.code).toBe(1);
-  const lines = result.stdout
-    .trim()
-    .split('\n')
-    .map((line) => JSON.parse(line));
-  expect(lines[0]).toEqual({ type: 'saved', name: 'far', path: saved('far') });
-  expect(JSON.stringify(lines.at(-1))).toContain('127.0.0.9');
+  expect(JSON.parse(result.stdout).error).toMatchObject({ code: 'connect', why: expect.stringContaining('127.0.0.9') });
+  expect(await has(saved('far'))).toBe(false);
 });
 
 it('new keeps names that look like numbers', async () => {

@@ -49,7 +49,7 @@ async function create(certificates: string, typed?: string[]) {
     flags: { plain: true, yes: typed === undefined },
   });
   const hosts = [{ name: 'pi1', address: '10.0.11.1', ssh: { host: ADDRESSES.pi1, port: cluster.hosts.pi1.port } }];
-  await writeFile(at('answers.json'), JSON.stringify({ name: 'lab', hosts, certificates }));
+  await writeFile(at('answers.json'), JSON.stringify({ name: 'lab', hosts, certificates, install: 'package' }));
   const code = await createCluster(io, { answers: at('answers.json'), given: {}, acceptNewHostKeys: true });
   return { code, shown, isRunning: cluster.etcd.isRunning('pi1'), hasTimer: existsSync(TIMER) };
 }

@@ -28,9 +28,10 @@ const answer = (answers: object) => {
   return writeFile(join(home.path, 'answers.json'), JSON.stringify({ name: 'garage', hosts, ...answers }));
 };
 
+/** @param lines typed after declining to log in as another user */
 const create = (options: string, lines: string[], code: number, ...parts: string[]) =>
   home.expectRun(`new --answers answers.json --accept-new-host-keys ${options}`, code, parts, {
-    ...typing(...lines),
+    ...typing('', ...lines),
     env: { VAULT_ADDR: vault.address, VAULT_TOKEN: 'root' },
   });
 
@@ -39,7 +40,7 @@ it('lets the user leave, repeat a run that failed, and change an answer', async 
   await create('', ['q'], 0, 'Is this right?', 'Your answers are saved. Run etcd-wizard new to resume.');
   await create(
     '',
-    ['', 'r', 'e', '1', 'attic', '', ''],
+    ['', 'r', 'e', '', '1', 'attic', '', ''],
     1,
     'These answers replace your unfinished setup.',
     'garage is saved. To continue at any time: etcd-wizard replay garage r to retry, e to change an answer, Enter to quit> r',
@@ -49,8 +50,7 @@ it('lets the user leave, repeat a run that failed, and change an answer', async 
 });
 
 it('asks three questions at a terminal, and then lists the settings', async () => {
-  // A typed host would be tested, and this one does not exist.
-  const hosts = [{ name: 'pi1', address: '10.0.21.1', dnsNames: [], ssh: {} }];
+  const hosts = [{ name: 'pi1', address: '10.0.21.1', dnsNames: [], ssh: { host: '127.0.0.9', port: 1 } }];
   const draft = { version: 1, answered: [], typed: {}, current: 'hosts', answers: { hosts } };
   await writeFile(join(home.path, '.local/state/etcd-wizard/wizard-draft.json'), JSON.stringify(draft));
   const shown = await home.expectRun('new --plain', 0, '1. Name homelab', typing('y', '', '', '', 'q'));
@@ -59,7 +59,7 @@ it('asks three questions at a terminal, and then lists the settings', async () =
 });
 
 it('checks another CA at a terminal, although the cluster has no name yet', async () => {
-  const hosts = [{ name: 'pi1', address: '10.0.21.1', dnsNames: [], ssh: {} }];
+  const hosts = [{ name: 'pi1', address: '10.0.21.1', dnsNames: [], ssh: { host: '127.0.0.9', port: 1 } }];
   const answers = {
     hosts,
     caSource: 'vault',
@@ -90,6 +90,7 @@ it('sets Vault up before the first run, or says how to do it later', async () =>
   home.clear('.config');
   // The run gets as far as the login, so it has kept --accept-new-host-keys.
   await create('', ['', 'y', 'y'], 1, 'Nothing to do: everything already exists.', 'denied the login for USER.');
+  home.hosts.pi1.refusesLogins = false;
   await create('--name attic --yes', [], 64, 'attic is saved; Vault must be set up before the first run.');
 });
 

@@ -23,6 +23,7 @@ describe.skipIf(restic === undefined)('a disk with copies, carried to this compu
     const script = `restic init && restic backup --tag etcd-wizard --stdin --stdin-filename ${NAME} <data`;
     const env = { RESTIC_REPOSITORY: join(disk(), 'homelab'), RESTIC_PASSWORD: 'correct-horse', HOME: home.path };
     await must('sh', ['-c', script], { cwd: home.path, env: { ...env, PATH: process.env.PATH } });
+    home.refuseSsh();
     expect((await home.run(['new', '--name', 'homelab', '--hosts', '10.0.11.1', '--save-only'])).code).toBe(0);
   }, 60_000);
   afterAll(() => {
