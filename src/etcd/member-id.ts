@@ -20,6 +20,12 @@ const computeId = (peerUrls: readonly string[], token: string): string =>
     .readBigUInt64BE()
     .toString(16);
 
+/** etcd's id of a cluster with these founding members (genID there). These ids are decimal. */
+export function computeClusterId(memberIds: readonly string[]): string {
+  const digits = memberIds.map((id) => BigInt(id).toString(16).padStart(16, '0')).sort();
+  return String(createHash('sha1').update(digits.join(''), 'hex').digest().readBigUInt64BE());
+}
+
 /** One known member is enough: others may have joined and left since. */
 export const hasKnownMember = (
   members: readonly { id: string; peerUrls: readonly string[] }[],

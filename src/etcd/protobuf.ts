@@ -108,6 +108,11 @@ export class Message {
     return typeof value === 'bigint' ? String(BigInt.asUintN(64, value)) : '0';
   }
 
+  /** The ids of a repeated field that is not packed, as in proto2. */
+  ids(field: number): string[] {
+    return (this.#fields.get(field) ?? []).filter((value) => typeof value === 'bigint').map(String);
+  }
+
   number(field: number): number {
     return Number(this.id(field));
   }

@@ -58,7 +58,8 @@ export function evaluateHealth(samples: readonly Sample[], options: HealthContex
   const isUp = (name: string) => members.some((member) => member.name === name && member.up);
   const brokenLinks = (options.brokenLinks ?? []).filter(({ from, to }) => isUp(from) && isUp(to));
   const state = getState(members, votes, brokenLinks);
-  const mayFail = countMayFail(votes, brokenLinks);
+  // With the wrong voters, the member list does not tell whose failure stops the cluster.
+  const mayFail = samples.some((sample) => sample.hasWrongVoters) ? 0 : countMayFail(votes, brokenLinks);
   const terms = members.flatMap(({ up, sample }) => (up ? (sample.term ?? []) : []));
   const days = members.flatMap((member) => member.daysLeft ?? []);
   const quota = Math.min(...members.flatMap(({ quotaBytes }) => quotaBytes ?? []));

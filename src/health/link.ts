@@ -8,6 +8,7 @@ import { watchIgnoredWrites } from './ignored-writes.ts';
 import { MAX_METRICS_BYTES, readMetrics } from './metrics.ts';
 import { sampleEndpoint } from './sample.ts';
 import type { Endpoint, Sample } from './types.ts';
+import { watchVoters } from './voters.ts';
 
 export interface LinkOptions {
   /** Opens the direct connection; default: from this machine. */
@@ -16,7 +17,7 @@ export interface LinkOptions {
   fallback?: Dial | undefined;
   /** The member may still serve only plain HTTP, as in an adopted cluster, so that is tried too. */
   plain?: boolean | undefined;
-  /** Also checks that a leader applies writes, which takes a second connection. */
+  /** Also checks that a leader has the right voters and applies writes, which may take a second connection. */
   checksWrites?: boolean | undefined;
   /** While the fallback is in use, the direct route is tried in the background. */
   returnsToDirect?: boolean | undefined;
@@ -56,6 +57,7 @@ export class Link {
   /** Whether there are both https and http routes. */
   readonly #hasBothSchemes: boolean;
   readonly #checkWrites: ReturnType<typeof watchIgnoredWrites> | undefined;
+  readonly #checkVoters: ReturnType<typeof watchVoters> | undefined;
   readonly #returnsToDirect: boolean;
   #isTryingDirect = false;
   #active: Route;
@@ -67,6 +69,7 @@ export class Link {
   constructor(endpoint: Endpoint, credentials: TlsCredentials, options: LinkOptions = {}) {
     this.endpoint = endpoint;
     this.#checkWrites = options.checksWrites ? watchIgnoredWrites() : undefined;
+    this.#checkVoters = options.checksWrites ? watchVoters() : undefined;
     this.#returnsToDirect = options.returnsToDirect === true;
     const { dial, fallback, plain, timeouts } = options;
     const createRoutes = (url: string): Route[] => {
@@ -165,6 +168,7 @@ export class Link {
   async #sample(route: Route): Promise<Sample> {
     let sample = await sampleEndpoint(route.client, this.endpoint);
     if (this.#checkWrites) sample = await this.#checkWrites(sample, route);
+    if (this.#checkVoters) sample = await this.#checkVoters(sample, route.client);
     return route.viaSsh ? { ...sample, viaSsh: true } : sample;
   }
 

@@ -49,6 +49,8 @@ export interface Sample extends Partial<StatusFields> {
   quorumRead?: boolean;
   /** It serves reads, but skips new log entries because its log ends before its database. */
   ignoresWrites?: true;
+  /** It leads with other voters than the member list has. */
+  hasWrongVoters?: true;
   /** The endpoint's own certificate, leaf first. */
   chain: CertificateInfo[];
   /** etcd's message if its users and roles deny this client's read; other requests may be allowed. */

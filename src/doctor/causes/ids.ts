@@ -117,6 +117,7 @@ export const CAUSE_IDS = [
   'gone-member-listed',
   'peer-url-taken',
   'removed-members-return',
+  'voters-differ',
   'cluster-split',
   'majority-lost',
   'member-not-started',

@@ -86,6 +86,7 @@ export { peerUrlTaken } from './membership/peer-url-taken.ts';
 export { reconfigurationRefused } from './membership/reconfiguration-refused.ts';
 export { removedMembersReturn } from './membership/removed-members-return.ts';
 export { versionIncompatible } from './membership/version-incompatible.ts';
+export { votersDiffer } from './membership/voters-differ.ts';
 export { certificateOfOtherMember } from './name/certificate-of-other-member.ts';
 export { certificateWithoutSan } from './name/certificate-without-san.ts';
 export { peerSanMissing } from './name/peer-san-missing.ts';

@@ -24,6 +24,11 @@ const isUnlisted: Break = ({ evidence }) => {
 
 export const DATA: ClusterCase[] = [
   [
+    'proved voters-differ',
+    'a leader with other voters than members',
+    hasPart('sample', { healthy: false, hasWrongVoters: true }),
+  ],
+  [
     'proved writes-ignored',
     'a member that skips new log entries',
     hasPart('sample', { healthy: false, ignoresWrites: true }),

@@ -42,7 +42,7 @@ export interface Target {
   /** Where the file goes. The folder is created if necessary. */
   folder: string;
   /** The option that names another folder, for messages. */
-  folderOption: string;
+  folderOption: string | undefined;
   /** Size of the member's database. */
   expectedBytes: number;
 }
@@ -140,7 +140,11 @@ const createFullError = (
     t`Not enough disk space: the snapshot needs ${formatBytes(expectedBytes)} in ${folder}${freeSpaceClause}.`,
     {
       why: t`Nothing was saved.`,
-      next: [t`Free up space, or use ${folderOption} to choose a folder on another disk.`],
+      next: [
+        folderOption
+          ? t`Free up space, or use ${folderOption} to choose a folder on another disk.`
+          : t`Free up space, then run the same command again.`,
+      ],
       cause,
     },
   );
@@ -150,7 +154,11 @@ export function createWriteError(target: Target, cause: unknown): WizardError {
   if (code === 'ENOSPC' || code === 'EDQUOT') return createFullError(target, '', cause);
   return new WizardError('state', t`The snapshot cannot be written to ${target.folder}.`, {
     why: `${message}.`,
-    next: [t`Fix the problem, or use ${target.folderOption} to choose another folder.`],
+    next: [
+      target.folderOption
+        ? t`Fix the problem, or use ${target.folderOption} to choose another folder.`
+        : t`Fix the problem, then run the same command again.`,
+    ],
     cause,
   });
 }

@@ -42,7 +42,7 @@ export interface SaveOptions {
   transports: ReadonlyMap<string, Transport>;
   folder: string;
   /** The option that names another folder, for messages. */
-  folderOption: string;
+  folderOption: string | undefined;
   emit: Emit;
   signal: AbortSignal;
 }
@@ -118,12 +118,14 @@ export async function saveSnapshot(options: SaveOptions): Promise<SavedSnapshot>
 
 /**
  * Chooses the member that sends the snapshot. Followers come first, because the leader has the most to do. Without a quorum, the
- * member with the most applied entries wins.
+ * member with the most applied entries wins. So it does if members with a quorum follow different leaders, as when one
+ * takes itself for the only voter.
  */
 export const chooseSource = (members: readonly MemberHealth[]): MemberHealth | undefined => {
+  const leaders = unique(members.flatMap(({ sample }) => (sample.quorumRead ? [sample.leaderId] : [])));
   const rank = ({ role, sample }: MemberHealth) => {
     if (!sample.quorumRead) return 0;
-    return role === 'leader' ? 1 : 2;
+    return role === 'leader' || leaders.length > 1 ? 1 : 2;
   };
   return members
     .filter(({ up, role }) => up && role !== 'learner')
