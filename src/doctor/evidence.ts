@@ -9,6 +9,7 @@ import type { Sample } from '../health/types.ts';
 import type { Directive, EtcdService, RunningProxy } from '../hosts/discovery/types.ts';
 import type { HostLogin } from '../hosts/service-commands.ts';
 import type { CertificateInfo } from '../pki/types.ts';
+import type { RevisionDrop } from '../plan/revision-drop.ts';
 import type { Change } from './changes/compare.ts';
 import type { ContainerEvidence } from './container-evidence.ts';
 import type { UserStatement } from './context/types.ts';
@@ -56,6 +57,7 @@ export interface Evidence extends PastedClient, MembershipEvidence {
   sinceHealthy?: SinceHealthy;
   /** Members that run again although a restore or rescue left them out: each one's address for `member add`, by name. */
   returnedHosts?: Record<string, string> | undefined;
+  revisionDrop?: RevisionDrop | undefined;
   /** CA, certificate and key that this computer dials with. Absent if no client was tested. */
   client?: ClientEvidence;
   /** The keys that the user has named with --ca-key. */

@@ -24,6 +24,7 @@ import { type Gathered, gather, inspectFormerHost, pickMembers } from './gather.
 import { getGivenCommand, isFinishedBy } from './journal.ts';
 import { withLosses } from './losses.ts';
 import type { ConvergeOptions } from './options.ts';
+import { withRevisionCheck } from './revision-drop.ts';
 import { isRevokedKeyOutdated } from './verify/revocation.ts';
 
 /**
@@ -103,12 +104,9 @@ export async function createPlanner(
     const history = await withBackupCounts(options, transports, reading.plan);
     if (history !== options.history) reading.plan = planWithHistory(reading.input, operation.plan, history);
     const completedPlan = await completePlan({ ...options, history }, source, reading);
-    return withLosses(
-      options,
-      connected,
-      reading.input,
-      await withRevocationUpdate(options, transports, completedPlan),
-    );
+    const fullPlan = await withRevocationUpdate(options, transports, completedPlan);
+    const planWithLosses = await withLosses(options, connected, reading.input, fullPlan);
+    return withRevisionCheck(options, transports, reading.input.observed?.reading, planWithLosses);
   };
   let lastPlan: { at: number; plan: Plan } | undefined;
   return async (locks) => {

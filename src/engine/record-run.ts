@@ -7,9 +7,11 @@ import { quote } from '../base/quote.ts';
 import { isRestore, skipsUnrelatedWork } from '../plan/allowed.ts';
 import { hasUnappliedFields } from '../plan/applied/keep-settings.ts';
 import type { RevokedCertificate } from '../plan/controller-state.ts';
+import { acceptsDrop } from '../plan/revision-drop.ts';
 import type { Plan } from '../plan/types.ts';
 import { tryInspect } from '../plan/view.ts';
 import { formatCaPlace, hasOwnAuthority } from '../profile/authority.ts';
+import { forgetHighestRevision } from '../state/highest-revision.ts';
 import { saveFirstSettings } from '../state/last-applied.ts';
 import { beginOperation, endOperations, listOwnRequests } from './journal.ts';
 import type { ConvergeOptions } from './options.ts';
@@ -33,6 +35,7 @@ export async function recordDecisions(options: ConvergeOptions, plan: Plan): Pro
   const postponedRevocation = isPreliminary ? state.revocation : undefined;
   const isPostponed = (each: RevokedCertificate) => postponedRevocation?.certificates.includes(each);
   await state.saveResolved({ ...resolved, revoked: resolved.revoked?.filter((each) => !isPostponed(each)) });
+  if (plan.state === 'new' || acceptsDrop(plan)) await forgetHighestRevision(state);
   // A new cluster has no record of applied settings yet. Until it has one, the settings of its setup stand in.
   if (plan.state === 'new' && plan.nextRecord && options.history?.seenRecord === undefined) {
     const { profile } = plan.nextRecord;

@@ -110,8 +110,8 @@ export class KeyClient extends GrpcConnection {
   }
 
   /** The cluster's present revision, by a linearizable read. @throws EndpointError */
-  revision(): Promise<number> {
-    return this.request('KV/Range', { 1: '\0', 9: true }, (answer) => answer.messages(1)[0]?.number(3) ?? 0);
+  revision(key = '\0'): Promise<number> {
+    return this.request('KV/Range', { 1: key, 9: true }, (answer) => answer.messages(1)[0]?.number(3) ?? 0);
   }
 
   /** How many keys begin with the prefix ('' for all), by a linearizable read. @throws EndpointError */

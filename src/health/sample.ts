@@ -84,7 +84,7 @@ async function askStatus(client: EndpointClient): ReturnType<EndpointClient['sta
 async function readThroughQuorum(client: EndpointClient, fields: Partial<Sample>): Promise<void> {
   const began = performance.now();
   try {
-    await client.get(HEALTH_KEY);
+    fields.revision = await client.revision(HEALTH_KEY);
   } catch (thrown) {
     // Only an error from etcd itself or a missing answer says something about the quorum.
     if (!(thrown instanceof EndpointError) || (thrown.stage !== 'etcd' && thrown.kind !== 'silent')) throw thrown;

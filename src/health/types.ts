@@ -8,6 +8,7 @@ import type { StatusFields } from '../etcd-client/endpoint.ts';
 import type { FailureKind, FailureStage, TlsState } from '../etcd-client/failure.ts';
 import type { CertificateInfo } from '../pki/types.ts';
 import type { Interaction } from '../plan/interaction.ts';
+import type { RevisionDrop } from '../plan/revision-drop.ts';
 import type { Progress } from '../plan/unfinished.ts';
 import type { Profile } from '../profile/schema.ts';
 import type { SizeRecord } from './database-size.ts';
@@ -47,6 +48,8 @@ export interface Sample extends Partial<StatusFields> {
   complaint?: string;
   /** A linearizable read succeeded, so the member had a quorum at that moment. */
   quorumRead?: boolean;
+  /** The revision at that read; absent if it was denied. */
+  revision?: number;
   /** It serves reads, but skips new log entries because its log ends before its database. */
   ignoresWrites?: true;
   /** It leads with other voters than the member list has. */
@@ -101,6 +104,9 @@ export interface ClusterHealth extends Progress {
   mayFail: number;
   /** Absent if none was seen. */
   brokenLinks?: readonly BrokenLink[];
+  revisionDrop?: RevisionDrop;
+  /** Former members that run again, although a restore or rescue left them out. */
+  returnedHosts?: string[];
   leader?: string;
   term?: number;
   clusterId?: string;

@@ -15,6 +15,7 @@ import type { Emit } from '../plan/events.ts';
 import type { ObservedCluster } from '../plan/input.ts';
 import { evaluateHealth } from './evaluate.ts';
 import { dialFrom, dialOnHost, Link } from './link.ts';
+import { readRevision } from './revision-drop.ts';
 import type { ClusterHealth, MemberHealth, Sample } from './types.ts';
 
 export interface ClusterTarget {
@@ -120,6 +121,7 @@ export const observeCluster = (
       );
       return {
         ...list,
+        reading: readRevision(samples),
         ...(databases.length > 0 && { databases }),
         ...(versions.length > 0 && { versions: Object.fromEntries(versions) }),
         serving: samples.filter(({ quorumRead }) => quorumRead).map(({ endpoint }) => endpoint.name),

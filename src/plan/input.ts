@@ -13,6 +13,7 @@ import type { ClientPlace } from './client-places.ts';
 import type { ControllerState } from './controller-state.ts';
 import type { PreflightFinding } from './finding.ts';
 import type { JournalKinds } from './journal-kinds.ts';
+import type { RevisionReading } from './revision-drop.ts';
 
 /** What the plan of one job reads, such as the files that hosts should have. Its feature adds the fields with `declare module`. */
 // biome-ignore lint/suspicious/noEmptyInterface: only an interface can be extended from other modules
@@ -141,6 +142,7 @@ export interface ObservedCluster {
   members: EtcdMember[];
   /** Voting members that completed a read with a quorum. Members with an alarm still vote. */
   serving: string[];
+  reading?: RevisionReading | undefined;
   /** Members that this computer reached only through SSH. */
   viaSsh?: string[];
   /** The etcd that each member runs, by name. */

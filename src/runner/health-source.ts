@@ -16,14 +16,15 @@ import { hasOwnAuthority } from '../profile/authority.ts';
 import type { Profile } from '../profile/schema.ts';
 import { openProfile } from '../profile/store.ts';
 import { ClusterState, readMemberAccess } from '../state/cluster.ts';
+import { createDataChecks } from './data-checks.ts';
 import { loadHealthContext } from './health-context.ts';
 import { SshTunnels } from './ssh-tunnels.ts';
 
 /**
- * Changes to these files do not reopen the health source: it writes the first two itself, and a run touches its
+ * Changes to these files do not reopen the health source: it writes the first three itself, and a run touches its
  * "running-" file every few seconds.
  */
-const FREQUENTLY_WRITTEN_FILES = /(?:last-healthy|database-sizes|running-)[^/\\]*$/;
+const FREQUENTLY_WRITTEN_FILES = /(?:last-healthy|highest-revision|database-sizes|running-)[^/\\]*$/;
 
 /**
  * Follows changes to the profile and to the cluster's state on this computer.
@@ -79,6 +80,7 @@ async function openOnce(
     dialers: new Map(listMembers(profile).map((member) => [member.name, tunnels.dialer(member)])),
     peerDialers: new Map(listMembers(profile).map((member) => [member.name, tunnels.dialer(member, member.peerPort)])),
   });
+  const withDataChecks = createDataChecks({ profile, profileArg, state, connections: tunnels });
   return {
     ...source,
     profile,
@@ -88,7 +90,7 @@ async function openOnce(
       await followMemberLog(io, profile, request);
     },
     async sample() {
-      const health = await source.sample();
+      const health = await withDataChecks(await source.sample());
       if (health.state === 'healthy') await state.lastHealthy.touch(Date.now());
       return doubtEditedEndpoints({
         ...health,

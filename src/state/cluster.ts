@@ -21,6 +21,7 @@ import { findClientPlaces } from './client-places.ts';
 import { ClientBundles } from './clients.ts';
 import { CopySecretFiles } from './copies.ts';
 import { appendLine, prepareFolder, readIfExists, readJson, writeAtomic, writeJson } from './files.ts';
+import { forgetHighestRevision } from './highest-revision.ts';
 import { InstalledClients } from './installed-clients.ts';
 import { LastHealthy } from './last-healthy.ts';
 import { NotifySecret } from './notify-secret.ts';
@@ -203,6 +204,7 @@ export class ClusterState {
     await this.cas.conclude();
     await this.clients.deleteProbe();
     await this.operations.end(() => true);
+    await forgetHighestRevision(this);
     await this.#update(({ resolved: { token: _token, disks: _disks, ...resolved } = {}, withheld }) => ({
       resolved,
       withheld,

@@ -59,7 +59,8 @@ describe('the record of an earlier restart', () => {
     const { ids, summary } = await runJson(cluster, 'replay lab --yes', 0);
     expect(ids).toContain('data-unverified');
     expect(summary.includes('revision fell')).toBe(revision < 9);
-    expect([cluster.etcd.isRunning('pi1'), await isWarned()]).toEqual([true, false]);
+    const plan = await runJson(cluster, 'plan lab', revision < 9 ? 2 : 0);
+    expect([cluster.etcd.isRunning('pi1'), plan.ids.includes('data-differs')]).toEqual([true, false]);
   });
 });
 

@@ -128,8 +128,8 @@ describe('a single member', { timeout: 400_000 }, () => {
     const { file, kept } = await failRestart();
     await restoreByHand(file, 'first');
     await lab.host(0).sh('systemctl start etcd');
+    const plan = await expectExit(lab, 'plan homelab', 2);
     await writer.start();
-    const plan = await expectExit(lab, 'plan homelab', 0);
     expect(plan).toMatch(DIFFERS);
     await pasteAll(lab, plan);
     expect(await expectExit(lab, 'restart homelab --yes', 0)).toMatch(DIFFERS);

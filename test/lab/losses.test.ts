@@ -3,7 +3,7 @@ import { appendFileSync } from 'node:fs';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import type { PreflightFinding } from '../../src/plan/finding.ts';
 import { splitPlan } from '../../src/plan/losses.ts';
-import { sleep, waitFor } from '../setup/process.ts';
+import { must, sleep, waitFor } from '../setup/process.ts';
 import type { Host } from './host.ts';
 import { Lab } from './lab.ts';
 import { askMember, switchOff, switchOn } from './neglect.ts';
@@ -107,6 +107,60 @@ it('counts the writes on a host that a rescue leaves out by mistake', { timeout 
   expect(planned['newer-data']).toMatchObject({ hosts: ['pi2'], what: expect.stringContaining(' 10 revisions') });
   // The doctor still reports the host that is off.
   await startInstead(planned, 5);
+});
+
+const checkHealth = async (code: number) => JSON.parse(await runWizard(lab, 'health homelab --once --json', code));
+
+it('fails health after a restore by hand, until a restore or a replay', { timeout }, async () => {
+  const save = async () => /\/\S+\.db/.exec(await runWizard(lab, 'snapshot save homelab'))?.[0];
+  await askMember(lab.host(0), 'snapshot save /root/older.db');
+  const older = await lab.host(0).sh('gzip </root/older.db | base64');
+  await write(lab.host(0), 5);
+  const newer = await save();
+  const members = lab.hosts.map(({ name, address }) => `${name}=https://${address}:2380`).join();
+  async function restoreByHand(): Promise<void> {
+    await checkHealth(0);
+    await onAll('systemctl stop etcd');
+    for (const host of lab.hosts) {
+      await host.write('/root/older.txt', older);
+      await host.sh(`base64 -d /root/older.txt | gunzip >/root/older.db && rm -rf ${DATA} &&
+        etcdutl snapshot restore /root/older.db --data-dir ${DATA} --name ${host.name} --initial-cluster ${members} \\
+          --initial-advertise-peer-urls https://${host.address}:2380 && chown -R etcd: ${DATA}`);
+    }
+    await onAll('systemctl start etcd');
+    expect(await checkHealth(3)).toHaveProperty('revisionDrop');
+  }
+
+  await restoreByHand();
+  const [finding] = JSON.parse(await runWizard(lab, 'doctor homelab --json', 5)).findings;
+  expect(finding.id).toBe('revision-went-back');
+  const [list, restore] = finding.fix.commands.map((each: string) => each.replace('etcd-wizard ', ''));
+  await runWizard(lab, list);
+  await run(`${restore.replace('FILE', newer)} --over homelab --yes`);
+  expect(await listMissing()).toEqual([]);
+
+  await restoreByHand();
+  await write(lab.host(0), 1);
+  expect(await run('plan homelab', 2)).toHaveProperty('revision-went-back');
+  await checkHealth(3);
+  expect(await run('replay homelab --yes')).toHaveProperty('revision-went-back');
+  await checkHealth(0);
+  await runWizard(lab, 'plan homelab');
+});
+
+it('fails health while hosts that were only cut off serve again', { timeout }, async () => {
+  const lost = lab.hosts.slice(1);
+  const setLinks = (state: string) =>
+    Promise.all(lost.map(({ ns }) => must('ip', ['-n', ns, 'link', 'set', 'eth0', state])));
+  await setLinks('down');
+  await run(`${RESCUE} --yes`);
+  await checkHealth(0);
+  await setLinks('up');
+  await write(lab.host(1), 1);
+  expect(await checkHealth(3)).toMatchObject({ returnedHosts: ['pi2', 'pi3'] });
+  const [finding] = JSON.parse(await runWizard(lab, 'doctor homelab --json', 5)).findings;
+  await run(`${finding.fix.commands[0].replace('etcd-wizard ', '')} --yes`);
+  await checkHealth(0);
 });
 
 it('counts the writes that lost hosts accepted after their return', { timeout }, async () => {

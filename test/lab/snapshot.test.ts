@@ -1,4 +1,5 @@
 /** Snapshots on real hosts, while somebody writes: saved, restored over a running cluster and into a new one. */
+import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { MemberHealth } from '../../src/health/types.ts';
@@ -165,6 +166,25 @@ describe('snapshot', () => {
       const restored = await lab.run([...args, ...more]);
       expect(restored, restored.stdout + restored.stderr).toMatchObject({ code: 0 });
     }
+  }, 240_000);
+
+  it('is restored from a second computer without failing the health on the first', async () => {
+    const { home } = lab.controller;
+    const saved = await lab.run(['snapshot', 'save', 'homelab', '--to', 'backups', '--json']);
+    const [, path = ''] = /"file":"([^"]+)"/.exec(saved.stdout) ?? [];
+    const env = { XDG_CONFIG_HOME: join(home, 'second/config'), XDG_STATE_HOME: join(home, 'second/state') };
+    await cp(join(home, '.config'), env.XDG_CONFIG_HOME, { recursive: true });
+    await cp(join(home, '.local/state'), env.XDG_STATE_HOME, { recursive: true });
+    const readRevision = async () => {
+      const { code, stdout } = await lab.run(['health', 'homelab', '--once', '--json']);
+      expect(code, stdout).toBe(0);
+      return JSON.parse(stdout).members[0].sample.revision;
+    };
+    await put(1, 30);
+    const before = await readRevision();
+    const restored = await lab.run(['snapshot', 'restore', 'homelab', path, '--over', 'homelab', '--yes'], { env });
+    expect(restored, restored.stdout + restored.stderr).toMatchObject({ code: 0 });
+    expect(await readRevision()).toBeLessThan(before);
   }, 240_000);
 
   it('tells a watcher of each restore, also of the same file', async () => {

@@ -15,6 +15,7 @@ import { buildExpiryTable } from '../../plan/expiry-table.ts';
 import { isSetUpElsewhere } from '../../plan/other-computer.ts';
 import { formatUnfinished, listWaiting } from '../../plan/unfinished.ts';
 import type { Profile } from '../../profile/schema.ts';
+import { createDataChecks } from '../../runner/data-checks.ts';
 import { ClusterState, readMemberAccess } from '../../state/cluster.ts';
 import { readProgress } from '../../state/progress.ts';
 
@@ -93,8 +94,12 @@ async function checkCluster(
     const isWaiting = Object.keys(state.requests ?? {}).length > 0;
     return { state: 'new', text: isWaiting ? t`awaiting signatures` : t`not set up yet`, ...expiryField };
   }
+  const withDataChecks = createDataChecks({ profile, profileArg: quote(profile.name), state: clusterState });
   const [health, renewal] = await Promise.all([
-    unlessAborted(sampleCluster({ members: listMembers(profile), ...access, timeouts: TIMEOUTS }), signal),
+    unlessAborted(
+      sampleCluster({ members: listMembers(profile), ...access, timeouts: TIMEOUTS }).then(withDataChecks),
+      signal,
+    ),
     checkRenewal(io, profile, clusterState),
   ]);
   const samples = health.members.map(({ sample }) => sample);

@@ -10,6 +10,7 @@ import { type GatherRequest, type GatherTarget, gatherEvidence } from '../../doc
 import type { EmitCheck } from '../../doctor/progress.ts';
 import { listMembers } from '../../etcd/members.ts';
 import type { CommandIo } from '../../frontends/io.ts';
+import { findRevisionDrop, readHostsToken, readRevision } from '../../health/revision-drop.ts';
 import { parseEndpoints } from '../../health/target.ts';
 import type { ConnectHost, ConnectOptions } from '../../hosts/connect.ts';
 import { createLocalTransport } from '../../hosts/local.ts';
@@ -111,6 +112,9 @@ export async function inspectProfile(
     const warnings = returnedHosts.then((hosts) => [...warnOfWithheld(opened), ...hosts.warnings]);
     const found = await addWarnings(gather(io, scope, located, opened, options), warningSources, warnings);
     found.returnedHosts = (await returnedHosts).running;
+    const readToken = () => readHostsToken(profile, (host) => opened.get(host));
+    const reading = readRevision(found.members.map(({ sample }) => sample));
+    found.revisionDrop = await findRevisionDrop({ profile, state, readToken }, reading);
     // This computer's CA is outdated if the hosts' record names only other ones.
     const hasOutdatedCa =
       !embedded && (await (await loadDiagnosis()).hasNewerCa(found, savedState, opened, options.signal));

@@ -149,6 +149,7 @@ export const CAUSE_IDS = [
   'database-damaged',
   'restored-without-names',
   'restored-elsewhere',
+  'revision-went-back',
   'clients-ahead',
   'snapshot-restore',
   'disk-full',

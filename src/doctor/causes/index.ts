@@ -28,6 +28,7 @@ export { quotaExceeded } from './data/quota-exceeded.ts';
 export { restoredElsewhere } from './data/restored-elsewhere.ts';
 export { restoredWithoutNames } from './data/restored-without-names.ts';
 export { revisionTooLate } from './data/revision-too-late.ts';
+export { revisionWentBack } from './data/revision-went-back.ts';
 export { snapshotRestore } from './data/snapshot-restore.ts';
 export { spaceNotReleased } from './data/space-not-released.ts';
 export { writesIgnored } from './data/writes-ignored.ts';

@@ -6,16 +6,19 @@ import { formatList, pluralize } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
 import { formatMemberId, listMembers } from '../../etcd/members.ts';
+import { readRevision } from '../../health/revision-drop.ts';
 import { describeClusterState } from '../../health/status.ts';
 import type { Proof } from '../../health/verify-cluster.ts';
 import type { Transport } from '../../hosts/transport.ts';
 import type { TlsCredentials } from '../../pki/types.ts';
 import { isRenewal } from '../../plan/allowed.ts';
 import { dialsFromOwnAddress } from '../../plan/peer-sources.ts';
+import { describeDrop, listDropSteps } from '../../plan/revision-drop.ts';
 import type { Profile } from '../../profile/schema.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { readMemberAccess } from '../../state/cluster.ts';
 import type { ConvergeOptions } from '../options.ts';
+import { findDropInRun } from '../revision-drop.ts';
 import { storeRevocations, verifyRevocation } from './revocation.ts';
 import { verifyPhase } from './rotation.ts';
 import { adviseOnSpace } from './space.ts';
@@ -89,6 +92,7 @@ export async function verifyRun(
       sample.memberId === undefined ? [] : formatMemberId(sample.memberId),
     ),
   );
+  const drop = await findDropInRun(options, transports, readRevision(proof.health.members.map(({ sample }) => sample)));
   await storeRevocations(options, { members, credentials, transports }, readOnly);
   // The start at boot needs no check after an empty plan, which has just checked it, or after a renewal, which changes
   // only certificates. The members of `try` (`embedded`) have no service manager.
@@ -105,6 +109,7 @@ export async function verifyRun(
     ...formatSummary(profile, proof, readOnly, await chooseLength(options)),
     ...(await verifyPhase(options, transports)),
     ...(await verifyRevocation(options, transports)),
+    ...(drop ? [`▲ ${describeDrop(drop)}`, ...listDropSteps(quote(options.profileName))] : []),
     // A removal takes members that are down out of this run's profile, so the early return above misses them.
     ...(absentMembers.length > 0
       ? [

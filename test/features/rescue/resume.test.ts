@@ -118,11 +118,23 @@ describe('after a rescue', () => {
 
   variant('an old member that runs again is the doctor’s first finding', async () => {
     await rescue();
-    const read = (file: string) => cluster.hosts.pi2.files.get(`/etc/etcd/ssl/${file}`)?.text ?? '';
-    await servePeerPort({ cert: read('peer.pem'), key: read('peer-key.pem') });
+    await serveOldMember();
     const { findings } = await diagnose();
     const commands = [`etcd-wizard member add lab pi2=${ADDRESSES.pi2}`];
     expect(findings[0]).toMatchObject({ id: 'host-returned', hosts: ['pi2'], fix: { commands } });
+  });
+
+  async function serveOldMember(): Promise<void> {
+    const read = (file: string) => cluster.hosts.pi2.files.get(`/etc/etcd/ssl/${file}`)?.text ?? '';
+    await servePeerPort({ cert: read('peer.pem'), key: read('peer-key.pem') });
+  }
+
+  it('an old member that runs again fails health', async () => {
+    await rescue();
+    expect(await cluster.try('health lab --once')).toMatchObject({ code: 0 });
+    await serveOldMember();
+    const { code, output } = await cluster.try('health lab --once');
+    expect({ code, ...JSON.parse(output) }).toMatchObject({ code: 3, state: 'degraded', returnedHosts: ['pi2'] });
   });
 
   it('another cluster’s etcd at a lost host’s address is only a warning', async () => {
@@ -132,6 +144,7 @@ describe('after a rescue', () => {
     const { findings, warnings } = await diagnose();
     expect(findings).not.toContainEqual(expect.objectContaining({ id: 'host-returned' }));
     expect(warnings).toContainEqual(expect.stringContaining('member add lab pi2'));
+    expect(await cluster.try('health lab --once')).toMatchObject({ code: 0 });
   });
 
   it('a host that is added again gets its DNS names back', async () => {

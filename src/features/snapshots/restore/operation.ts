@@ -16,6 +16,7 @@ import type { ActionOf, Plan } from '../../../plan/types.ts';
 import type { Difference } from '../../../profile/differences.ts';
 import { isAddress, isDataFolder, ownFields } from '../../../profile/owned-fields.ts';
 import { getLayout } from '../../../runtimes/index.ts';
+import { forgetHighestRevision } from '../../../state/highest-revision.ts';
 import { recordLostHosts } from '../../../state/lost-hosts.ts';
 import { formatBytes } from '../../../terminal/units.ts';
 import type { ProgramKeys } from '../../handoff/connect/program.ts';
@@ -102,6 +103,7 @@ async function commit(
   restore: RestoreRequest,
 ): Promise<void> {
   await state.saveResolved(resolved);
+  await forgetHighestRevision(state);
   // Other snapshots of these members now count as this cluster's, too.
   await state.saveMemberIds(restore.memberIds);
   await recordLostHosts(state, restore.leftOut ?? []);

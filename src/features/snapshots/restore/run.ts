@@ -27,6 +27,7 @@ import { canAsk } from '../../../runner/confirm.ts';
 import { loadSecretFiles } from '../../../runner/converge.ts';
 import { type OperationRequest, planRequest, runRequest } from '../../../runner/run.ts';
 import { ClusterState } from '../../../state/cluster.ts';
+import { readHighestRevision } from '../../../state/highest-revision.ts';
 import type { LostHost } from '../../../state/lost-hosts.ts';
 import { expandHome } from '../../../state/paths.ts';
 import { fetchBackup } from '../backups/fetch.ts';
@@ -157,7 +158,8 @@ export async function prepareRestore(
   const live = begun?.revisionBump === undefined ? await readLiveCluster(profile, state) : undefined;
   const interrupted = begun && canContinue(begun, live) ? begun : undefined;
   const point = toRestorePoint(snapshot);
-  const revisions = { snapshot: snapshot.revision, known: [point.revision, live?.revision] };
+  const highest = await readHighestRevision(state);
+  const revisions = { snapshot: snapshot.revision, known: [point.revision, live?.revision, highest?.revision] };
   const takenAt = parseSnapshotName(basename(path))?.at.getTime();
   return {
     file: basename(path),

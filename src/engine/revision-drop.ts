@@ -1,0 +1,32 @@
+/** A run's checks for a cluster that has gone back in revision: in every plan, and in the final verification. */
+
+import { quote } from '../base/quote.ts';
+import { findRevisionDrop, readHostsToken } from '../health/revision-drop.ts';
+import type { Transport } from '../hosts/transport.ts';
+import { isRestore } from '../plan/allowed.ts';
+import { type RevisionDrop, type RevisionReading, withRevisionDrop } from '../plan/revision-drop.ts';
+import type { Plan } from '../plan/types.ts';
+import { type ConvergeOptions, REPLAY } from './options.ts';
+
+type Members = ReadonlyMap<string, Transport>;
+
+export function findDropInRun(
+  { profile, state }: ConvergeOptions,
+  members: Members,
+  reading: RevisionReading | undefined,
+): Promise<RevisionDrop | undefined> {
+  const readToken = () => readHostsToken(profile, (host) => members.get(host));
+  return findRevisionDrop({ profile, state, readToken }, reading);
+}
+
+export async function withRevisionCheck(
+  options: ConvergeOptions,
+  members: Members,
+  reading: RevisionReading | undefined,
+  plan: Plan,
+): Promise<Plan> {
+  const { operation, profileName } = options;
+  const replacesData = plan.state === 'new' || plan.removal || isRestore(operation);
+  const drop = replacesData ? undefined : await findDropInRun(options, members, reading);
+  return drop ? withRevisionDrop(plan, drop, quote(profileName), operation === REPLAY) : plan;
+}
