@@ -64,13 +64,6 @@ export const renderDiskWait = (disks: readonly string[]): string =>
     )
     .join('');
 
-/** The unit without its settings for disks, which matter at a start only. */
-export const withoutDiskSettings = (unit: string): string =>
-  unit.replace(
-    /^(# The data is on a disk .*|(Wants|After)=.*\.mount|ExecStartPre=\+\/bin\/sh -c 'grep -qF .* \/proc\/1\/mounts .*)\n/gm,
-    '',
-  );
-
 /** Our checks for a disk in a command or script, and the same use of `mountpoint` in one that the user wrote. */
 const MOUNT_CHECK = /(?:mountpoint (?:-q |--quiet )?["']?|grep -qF " )((?:\/[\w.@+-]+)+)/g;
 const MARKER_VOLUME = /path: (\/\S+)\/\.etcd-wizard\.disk$/gm;

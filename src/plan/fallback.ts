@@ -5,6 +5,7 @@
  */
 
 import { getMinorVersion } from '../etcd/versions.ts';
+import { START_CHECK_FILE } from '../runtimes/start-check/index.ts';
 import { isRestore } from './allowed.ts';
 import { findVersionChange } from './archive-actions.ts';
 import { planRecordedSettings } from './recorded-settings.ts';
@@ -57,11 +58,13 @@ export function withFallbacks(cluster: ClusterView, plan: Plan): Plan {
 }
 
 /**
- * The changed text files: the configuration and the service's files. Certificates, trusted CAs and revocations are
- * never put back.
+ * The changed text files: the configuration and the service's files. Certificates, trusted CAs, revocations and the
+ * start check are never put back.
  */
 const listChangedSettings = (actions: readonly Action[]): FileChange[] =>
-  listWrites(actions).filter(({ content, before }) => content.kind === 'text' && content.text !== before);
+  listWrites(actions).filter(
+    ({ path, content, before }) => content.kind === 'text' && content.text !== before && path !== START_CHECK_FILE,
+  );
 
 interface PlannedStart {
   start: StartAction;

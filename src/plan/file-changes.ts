@@ -16,7 +16,7 @@ import { canStop, getServiceName, listConflictingFolders, mustStopFormerMember }
 import { renderMemberFiles } from './member-files.ts';
 import { listExpiredKeys } from './replaced-keys.ts';
 import { getPair, getPendingKeyPath, hasExternalCa } from './requests.ts';
-import { changesDisksOnly, listRestartReasons } from './restart-reasons.ts';
+import { changesStartCheckOnly, listRestartReasons } from './restart-reasons.ts';
 import { planRevocationList } from './revocation.ts';
 import type { Content, FileChange } from './types.ts';
 import { type ClusterView, type HostView, hasFormerCa, hasTrustedCa, isRunning, missedNewCa } from './view.ts';
@@ -135,7 +135,7 @@ function compareText({ facts, layout }: HostView, { path, text, owned }: Rendere
   if (fact === undefined) return [{ path, content, ...owned, change: 'create' }];
   if (fact.content !== text) {
     const change = { path, content, ...owned, change: 'replace' as const, before: fact.content };
-    return [changesDisksOnly(change) ? { ...change, reason: t`does not wait for the data disk yet` } : change];
+    return [changesStartCheckOnly(change) ? { ...change, reason: t`lacks a check for the next start` } : change];
   }
   // A static pod's next manifest is first written to `waitingFile`, and moved into place at the start. If an interrupted
   // run has left a different manifest there, it must be overwritten.

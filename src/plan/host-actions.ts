@@ -14,6 +14,7 @@ import { planConversion } from './adopted.ts';
 import { isRenewal } from './allowed.ts';
 import { findVersionChange, planArchiveTransfer, planProgramSwitch, planReturnToPrevious } from './archive-actions.ts';
 import { type HostFiles, planHostFiles } from './file-changes.ts';
+import { isFirstStart } from './first-start.ts';
 import { canStop, getServiceName, listConflictingFolders, mustStopFormerMember } from './foreign-etcd.ts';
 import { planJobs } from './host-packages.ts';
 import type { OperationPlan } from './operation.ts';
@@ -272,23 +273,31 @@ function planMeasurement({ state, input }: ClusterView, { name, layout }: HostVi
  * quorum, whose members start together. `restart` takes one member at a time, even one that is down.
  */
 export function planStart(
-  { state, hosts }: ClusterView,
+  cluster: ClusterView,
   view: HostView,
   { restart = [] }: Pick<HostFiles, 'restart'>,
 ): Action[] {
+  const { state, hosts } = cluster;
   const { name, layout } = view;
   const running = isRunning(view);
   if (running && restart.length === 0) return [];
-  const commands = view.runtime.listStartCommands(layout, running);
+  const folders = isFirstStart(cluster, view) ? view.runtime.listFirstStartFolders(layout) : [];
+  const commands = [
+    ...(folders.length > 0 ? [`install -d -m 700 -o etcd -g etcd ${quoteAll(folders)}`] : []),
+    ...view.runtime.listStartCommands(layout, running),
+  ];
   const change = findVersionChange(view);
-  const versionField = change && { version: change.to };
+  const startFields = {
+    ...(change && { version: change.to }),
+    ...(folders.length > 0 && { isFirstStart: true as const }),
+  };
   if (state === 'running' || running)
     return planAction('restart', name, {
       title: running ? t`restart the member` : t`start the member`,
       why: running ? `${restart.join('; ')}.` : t`It is not running.`,
       commands,
       wasRunning: running,
-      ...versionField,
+      ...startFields,
     });
   return planAction('start', name, {
     title: hosts.some((other) => other !== view && !isRunning(other))
@@ -296,6 +305,6 @@ export function planStart(
       : t`start the member`,
     why: t`It is not running.`,
     commands,
-    ...versionField,
+    ...startFields,
   });
 }

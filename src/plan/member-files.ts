@@ -16,7 +16,7 @@ export interface MemberFiles {
 }
 
 export function renderMemberFiles(cluster: ClusterView, view: HostView): MemberFiles {
-  const { host, layout, runtime, goArch, version = '0.0.0' } = view;
+  const { host, member, layout, runtime, goArch, version = '0.0.0' } = view;
   const { profile } = cluster.input;
   const allowedNames = getAllowedNames(cluster, view);
   // The ports that check a list of revoked certificates.
@@ -34,7 +34,11 @@ export function renderMemberFiles(cluster: ClusterView, view: HostView): MemberF
   const settings = allSettings.filter((setting) => !isCompactionLeftOut(cluster, view, setting));
   const environment = buildEnvironment(goArch, version);
   const hasRevocations = revocations.length > 0;
-  const files = runtime.renderFiles({ cluster: profile.name, version, settings, environment, hasRevocations }, view);
+  const otherMembers = listMembers(profile).filter(({ name }) => name !== member.name);
+  const files = runtime.renderFiles(
+    { cluster: profile.name, member, otherMembers, version, settings, environment, hasRevocations },
+    view,
+  );
   return { files, variables: runtime.readConfiguration(files[0]?.text ?? '')?.variables ?? {} };
 }
 

@@ -2,7 +2,7 @@
 
 import { formatSome } from '../base/format.ts';
 import { t } from '../base/language.ts';
-import { withoutDiskSettings } from '../etcd/data-disk.ts';
+import { withoutStartCheck } from '../runtimes/systemd/unit.ts';
 import type { WrittenFile } from '../runtimes/types.ts';
 import type { MemberFiles } from './member-files.ts';
 import { findOverrides } from './overrides.ts';
@@ -52,15 +52,15 @@ export const listWrittenFiles = (files: readonly FileChange[]): WrittenFile[] =>
       path: file.path,
       text: file.content.kind === 'text' ? file.content.text : undefined,
       isNew: file.change === 'create',
-      changesDisksOnly: changesDisksOnly(file),
+      changesStartCheckOnly: changesStartCheckOnly(file),
     }));
 
-/** True if a unit changes only in the disks that it waits for, which needs no restart. */
-export const changesDisksOnly = ({ before, content }: Pick<FileChange, 'before' | 'content'>): boolean =>
+/** True if a unit changes only in what it checks before a start, which needs no restart. */
+export const changesStartCheckOnly = ({ before, content }: Pick<FileChange, 'before' | 'content'>): boolean =>
   before !== undefined &&
   content.kind === 'text' &&
   before !== content.text &&
-  withoutDiskSettings(before) === withoutDiskSettings(content.text);
+  withoutStartCheck(before) === withoutStartCheck(content.text);
 
 /**
  * The variables whose change needs a restart: all of etcd's but ETCD_INITIAL_*, which it ignores once it has data.

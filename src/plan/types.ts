@@ -217,9 +217,9 @@ export type Action = ActionBase &
         /** Stops the member before the files are written. Its start is a separate action. */
         whileStopped?: true;
       }
-    | ({ kind: 'start' } & Upgrade)
+    | ({ kind: 'start' } & Start)
     /** Restarts one member of a running cluster, with checks of quorum and health before and after. */
-    | ({ kind: 'restart'; wasRunning: boolean } & Upgrade)
+    | ({ kind: 'restart'; wasRunning: boolean } & Start)
   );
 
 /** The fields of actions that only one feature plans, by kind. The feature adds them with `declare module`. */
@@ -230,7 +230,9 @@ type FeatureAction = { [Kind in keyof FeatureActions]: { kind: Kind } & FeatureA
 export type ActionKind = Action['kind'];
 export type ActionOf<K extends ActionKind> = Extract<Action, { kind: K }>;
 
-interface Upgrade {
+interface Start {
+  /** The member has never run, so its service's start check must let it begin without a write-ahead log. */
+  isFirstStart?: true;
   /** etcd's version that the member has to run afterwards; absent if its version does not change. */
   version?: string;
 }

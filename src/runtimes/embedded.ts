@@ -14,6 +14,8 @@ import type { Runtime } from './types.ts';
 
 export const EMBEDDED: Runtime = {
   ...SYSTEMD,
+  listInspectedFiles: ({ unitFile }) => [unitFile],
+  listFirstStartFolders: () => [],
   listLaunches: () => [],
   listPostWriteCommands: () => [],
   buildPostWriteScript: () => undefined,

@@ -5,6 +5,7 @@
 import { t } from '../base/language.ts';
 import { readProcessSettings } from '../etcd/setting.ts';
 import type { Init } from './init-types.ts';
+import { listFirstStartFolders } from './start-check/index.ts';
 import type { Runtime } from './types.ts';
 
 export const describeOwnService = (init: Init) =>
@@ -19,6 +20,7 @@ export const describeOwnService = (init: Init) =>
     isStarted: ({ service }) => service !== undefined && !['inactive', 'failed'].includes(service.active),
     // Only a kubelet can be shared with another system.
     isShared: () => false,
+    listFirstStartFolders,
     listStartCommands: ({ serviceName }, isRunning) =>
       serviceName === undefined ? [] : [init.start(serviceName, isRunning ? 'restart' : 'start')],
     listStopCommands: ({ serviceName = '' }) => [init.start(serviceName, 'stop')],

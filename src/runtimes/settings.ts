@@ -24,7 +24,7 @@ export type AllowedNames = Profile['ca']['allowedNames'];
  *
  * `initial-cluster-state` keeps its value from the member's first start. That is safe, because etcd reads the
  * `initial-*` settings only while it has no write-ahead log. A member that has lost its log would start empty under its
- * old identity, but a preflight check stops that.
+ * old identity, but a preflight check and the service's start check stop that.
  */
 export function buildMemberSettings(
   profile: Profile,

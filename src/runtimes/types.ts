@@ -1,6 +1,7 @@
 /** What a runtime has to provide. Everything here is pure: scripts are returned as text, and the engine runs them. */
 import type { EtcdProcess, HostFacts, LaunchText, ServiceFact } from '../base/facts.ts';
 import type { LaunchConfig } from '../etcd/launch-config.ts';
+import type { Member } from '../etcd/members.ts';
 import type { EnvironmentVariable, Setting } from '../etcd/setting.ts';
 import type { Profile } from '../profile/schema.ts';
 import type { Init } from './init-types.ts';
@@ -53,6 +54,9 @@ export interface Runtime {
   listLaunches(host: RuntimeHost, texts: HostTexts): Launch[];
   /** What `uninstall` does besides stopping the member: steps first, then files to move aside. */
   planRemoval(host: RuntimeHost): { steps: HostStep[]; files: (string | undefined)[] };
+
+  /** The folders that let a member without data pass its start check; empty if the runtime has no such check. */
+  listFirstStartFolders(layout: Layout): string[];
 
   /** Commands as a user would type them, for the plan. */
   listStartCommands(layout: Layout, isRunning: boolean): string[];
@@ -108,6 +112,8 @@ export interface Launch {
 
 export interface MemberConfiguration {
   cluster: string;
+  member: Member;
+  otherMembers: readonly Member[];
   version: string;
   settings: readonly Setting[];
   environment: readonly EnvironmentVariable[];
@@ -126,8 +132,8 @@ export interface WrittenFile {
   /** Absent for certificates and keys. */
   text?: string;
   isNew: boolean;
-  /** It differs only in the disks that the next start waits for. */
-  changesDisksOnly: boolean;
+  /** It differs only in what is checked before the next start. */
+  changesStartCheckOnly: boolean;
 }
 
 export interface FileWrite {
@@ -175,7 +181,7 @@ export interface Command {
 /** The scripts with which one service manager starts, stops and inspects a member. `seconds` is their timeout. */
 export interface ServiceManager {
   name: string;
-  start(verb: 'start' | 'restart', seconds: string): Command;
+  start(verb: 'start' | 'restart', seconds: string, isFirstStart?: boolean): Command;
   stop(seconds: string): Command;
   show: Command;
   /** Summarizes the output of `show` in one line. If absent, its first line is used. */

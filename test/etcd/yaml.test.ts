@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { toVariableName } from '../../src/etcd/setting.ts';
 import { findValueProblem, findYamlProblem, readYaml, renderYaml } from '../../src/etcd/yaml.ts';
 import { getLayout } from '../../src/runtimes/index.ts';
-import { computeStartChecksum } from '../../src/runtimes/openrc/files.ts';
+import { listStartChecksums } from '../../src/runtimes/openrc/files.ts';
 import { buildMemberSettings } from '../../src/runtimes/settings.ts';
 import { profileOf } from './fixtures.ts';
 
@@ -137,7 +137,7 @@ auto-compaction-retention: "1h"
 });
 
 describe('the checksum of a member’s files at its start', () => {
-  const sum = computeStartChecksum(['name: "a"\ninitial-cluster: "a=x"\n', 'script\n']);
+  const [sum = ''] = listStartChecksums(['name: "a"\ninitial-cluster: "a=x"\n', 'script\n']);
   it.each([
     [
       'ignores settings that etcd reads only at its first start',
@@ -147,7 +147,7 @@ describe('the checksum of a member’s files at its start', () => {
     ['changes with any other setting', ['name: "b"\ninitial-cluster: "a=x"\n', 'script\n'], false],
     ['changes with the service script', ['name: "a"\ninitial-cluster: "a=x"\n', 'script two\n'], false],
   ])('%s', (_, texts, same) => {
-    expect(computeStartChecksum(texts) === sum).toBe(same);
+    expect(listStartChecksums(texts).includes(sum)).toBe(same);
   });
 });
 

@@ -1,9 +1,10 @@
 /** Members whose data is on a disk of its own: none starts in the empty folder that is left without it. */
 import { describe, expect, it } from 'vitest';
-import { listMissingDisks, readDisks, renderDiskSettings, withoutDiskSettings } from '../../src/etcd/data-disk.ts';
+import { listMissingDisks, readDisks, renderDiskSettings } from '../../src/etcd/data-disk.ts';
 import { planStart } from '../../src/plan/host-actions.ts';
 import type { OperationPlan } from '../../src/plan/operation.ts';
 import { planCluster } from '../../src/plan/plan.ts';
+import { withoutStartCheck } from '../../src/runtimes/systemd/unit.ts';
 import { brief, factsOf, filesOn, healthyWorld, mountData, newWorld, stopMember, type World } from './fixtures.ts';
 
 const UNIT = '/etc/systemd/system/etcd.service';
@@ -23,7 +24,7 @@ describe('the unit of a member with its data on a disk of its own', () => {
     expect(unit).toContain(`\nWants=${mount}\nAfter=${mount}\n`);
     expect(unit).toContain(`\nExecStartPre=+/bin/sh -c 'grep -qF " ${point} " /proc/1/mounts || `);
     expect(readDisks(unit)).toEqual([point]);
-    expect(withoutDiskSettings(unit)).toBe(unitOf(newWorld()));
+    expect(withoutStartCheck(unit)).toBe(withoutStartCheck(unitOf(newWorld())));
   });
 
   it.each(['/', "/mnt/it's", '/mnt/$(id)'])('does not for %s', (point) => {
@@ -38,7 +39,7 @@ describe('the unit of a member with its data on a disk of its own', () => {
     const world = mountData(healthyWorld(), '/mnt/ssd');
     const { actions } = planCluster(world.input);
     expect(actions.map(({ id }) => id).sort()).toEqual(['files:pi1', 'files:pi2', 'files:pi3']);
-    expect(actions[0]?.why).toBe(`${UNIT} does not wait for the data disk yet.`);
+    expect(actions[0]?.why).toBe(`${UNIT} lacks a check for the next start.`);
   });
 });
 

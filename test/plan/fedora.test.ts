@@ -34,7 +34,12 @@ describe('a Fedora host', () => {
     const world = fedora();
     const files = planCluster(world.input).actions.find(({ id }) => id === 'files:pi3');
     if (files?.kind !== 'files') throw new Error('no files are written');
-    expect(files.relabel).toEqual(['/etc/etcd', '/var/lib/etcd/homelab', '/etc/systemd/system/etcd.service']);
+    expect(files.relabel).toEqual([
+      '/etc/etcd',
+      '/var/lib/etcd/homelab',
+      '/etc/etcd-wizard/start-check.sh',
+      '/etc/systemd/system/etcd.service',
+    ]);
     expect(files.commands[0]).toBe(`restorecon -R ${files.relabel?.join(' ')}`);
     const layout = getLayout(world.input.profile, { name: 'pi3', init: 'systemd' });
     expect(buildPostWriteScript(layout, files, '/var/backups')).toMatch(

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { renderDiskWait } from '../../src/etcd/data-disk.ts';
 import { planCluster } from '../../src/plan/plan.ts';
 import { listFactQuestions } from '../../src/plan/questions.ts';
-import { computeStartChecksum, START_CHECKSUM_VARIABLE } from '../../src/runtimes/openrc/files.ts';
+import { listStartChecksums, START_CHECKSUM_VARIABLE } from '../../src/runtimes/openrc/files.ts';
 import { profileOf } from '../etcd/fixtures.ts';
 import { carryOut, factsOf, mountData, newWorld, observe, stopMember, type World } from './fixtures.ts';
 import { revoke } from './revoked.ts';
@@ -14,7 +14,7 @@ function start(world: World, hosts: readonly string[]): void {
   for (const host of hosts) {
     const facts = factsOf(world, host);
     const environment = {
-      [START_CHECKSUM_VARIABLE]: computeStartChecksum(FILES.map((path) => facts.files[path]?.content ?? '')),
+      [START_CHECKSUM_VARIABLE]: listStartChecksums(FILES.map((path) => facts.files[path]?.content ?? ''))[0] ?? '',
     };
     facts.etcdProcesses = [
       {
@@ -49,6 +49,7 @@ describe('members under OpenRC', () => {
   it('wait for the disk of their data, but are not restarted for that alone', () => {
     expect(planCluster(mountData(mixed(), '/mnt/ssd').input).actions.map(({ id }) => id)).toEqual([
       'files:pi2',
+      'files:pi3',
       'files:pi1',
     ]);
     const built = newWorld();

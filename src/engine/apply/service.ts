@@ -13,7 +13,10 @@ export interface ServiceControl {
    * joined its cluster by then).
    * @throws WizardError `start` with the last log lines as evidence, `timeout`, `interrupted`
    */
-  start(transport: Transport, options: { restart: boolean; timeoutMs: number; signal?: AbortSignal }): Promise<void>;
+  start(
+    transport: Transport,
+    options: { restart: boolean; isFirstStart?: boolean; timeoutMs: number; signal?: AbortSignal },
+  ): Promise<void>;
   /** The script of a start or restart, so that it can share a sudo call with the scripts before it. */
   getStartScript?(transport: Transport): string;
   stop(transport: Transport, options: { timeoutMs: number; signal?: AbortSignal }): Promise<void>;
@@ -85,7 +88,7 @@ export function createServiceControl(
       const startEnded = new AbortController();
       // A start command that prints no progress of its own is accompanied by polls of the state.
       const watching = progress ? undefined : watch(transport, name, startEnded.signal);
-      const command = start(options.restart ? 'restart' : 'start', toSeconds(options.timeoutMs));
+      const command = start(options.restart ? 'restart' : 'start', toSeconds(options.timeoutMs), options.isFirstStart);
       try {
         const { code, stderr } = await run(transport, command, options, progress);
         if (code === 0) return;

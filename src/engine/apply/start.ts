@@ -145,10 +145,14 @@ function assertVersions({ plan }: ApplyContext, actions: readonly StartAction[],
   }
 }
 
-async function startService(context: ApplyContext, { host, kind }: StartAction, signal: AbortSignal): Promise<void> {
+async function startService(
+  context: ApplyContext,
+  { host, kind, isFirstStart }: StartAction,
+  signal: AbortSignal,
+): Promise<void> {
   context.touched.add(host);
   context.started?.add(host);
-  const options = { restart: kind === 'restart', timeoutMs: START_TIMEOUT_MS, signal };
+  const options = { restart: kind === 'restart', isFirstStart, timeoutMs: START_TIMEOUT_MS, signal };
   await context.service.start(getTransport(context, host), options);
   // With this start the member has read its current trusted CAs, so the mark that says otherwise is cleared.
   await context.state.saveUnreadTrust(host, false);

@@ -9,6 +9,7 @@ import { getInit } from '../../runtimes/init.ts';
 import { canSkipHosts } from '../allowed.ts';
 import { adviseUnmount } from '../disks/advice.ts';
 import { type PreflightFinding, stop } from '../finding.ts';
+import { wasStarted } from '../first-start.ts';
 import { hasLeftoverData } from '../foreign-etcd.ts';
 import { isServing } from '../input.ts';
 import { describeProblem, type Recovery } from '../recovery.ts';
@@ -216,15 +217,6 @@ function describeLoss(
     ...(isBlank ? { what: t`${describeProblem(loss)}.`, why: `${what} ${why}` } : { what, why }),
     ...(others && { recovery: { ...loss, others } }),
   };
-}
-
-/**
- * Whether the member has run before, which its published client URLs show. If no member answers, all members count as
- * started once the cluster has passed its first verification (`bootstrappedAt`).
- */
-function wasStarted({ input: { observed, state } }: ClusterView, { name }: HostView): boolean {
-  if (observed) return (observed.members.find((each) => each.name === name)?.clientUrls.length ?? 0) > 0;
-  return state.bootstrappedAt !== undefined;
 }
 
 /** True if no host of the profile has an IP address that the certificates issued so far name. */

@@ -1,11 +1,14 @@
 /** OpenRC's files of a member: the service script and its settings. */
 
+import { fillScript } from '../../base/fill-script.ts';
 import { quote } from '../../base/quote.ts';
 import { sha256 } from '../../base/sha256.ts';
 import { renderDiskWait } from '../../etcd/data-disk.ts';
 import { renderHeader } from '../../etcd/render.ts';
 import type { EnvironmentVariable, Setting } from '../../etcd/setting.ts';
 import type { Layout } from '../layout.ts';
+import { START_CHECK_FILE } from '../start-check/index.ts';
+import supervisedTemplate from './supervised.sh';
 
 /**
  * The environment variable that holds the checksum of the files that a member was started with. It shows whether a
@@ -13,9 +16,26 @@ import type { Layout } from '../layout.ts';
  */
 export const START_CHECKSUM_VARIABLE = 'ETCD_WIZARD_STARTED_WITH';
 
-/** Ignores `initial-…` settings, which etcd reads only while it has no data. */
-export const computeStartChecksum = (texts: readonly string[]): string =>
-  sha256(texts.join('').replace(/^initial-.*\n/gm, ''));
+/** The size in bytes from which the log is rotated. One older file of at most twice this size is kept. */
+const LOG_LIMIT = 10 * 1024 * 1024;
+
+export const SUPERVISED_SCRIPT = fillScript(supervisedTemplate, { LOG_LIMIT });
+
+/** BusyBox's `mountpoint` compares device numbers, and so misses a bind mount within one file system. */
+const START_CHECK_LINES = `	mountpoint() { grep -qF " $2 " /proc/mounts; }
+	# This script checks that the member is still itself, rotates the log, and then becomes etcd.
+	command_args="${START_CHECK_FILE} $command $command_args" command=/bin/sh
+`;
+const DISK_WAIT = /^\t# The data is on a disk [\s\S]*?^\tdone\n/gm;
+
+/**
+ * The checksums with which a running member needs no restart. They ignore `initial-…` settings, which etcd reads only
+ * while it has no data, and the member may have started before its script had the checks for the next start.
+ */
+export function listStartChecksums(texts: readonly string[]): string[] {
+  const text = texts.join('').replace(/^initial-.*\n/gm, '');
+  return [text, text.replace(START_CHECK_LINES, '')].flatMap((each) => [each, each.replace(DISK_WAIT, '')]).map(sha256);
+}
 
 /**
  * Renders the service script. Its text must not change, comments included: a replay restarts every member whose script
@@ -57,7 +77,7 @@ depend() {
 }
 
 start_pre() {
-${renderDiskWait(disks)}	checkpath -d -m 0750 -o etcd:etcd "\${error_log%/*}" || return 1
+${START_CHECK_LINES}${renderDiskWait(disks)}	checkpath -d -m 0750 -o etcd:etcd "\${error_log%/*}" || return 1
 	# By it the next replay knows whether what is written here is what etcd was started with.
 	${START_CHECKSUM_VARIABLE}=$(sed '/^initial-/d' ${conf} "/etc/init.d/$RC_SVCNAME" ${settings} | sha256sum)
 	export ${START_CHECKSUM_VARIABLE}="\${${START_CHECKSUM_VARIABLE}%% *}"
@@ -81,8 +101,7 @@ export function renderServiceSettings(
   return `${[
     renderHeader(cluster),
     `# Every setting of etcd is in ${layout.confFile}.`,
-    `# Its log is ${logFile}. It grows; where logrotate is installed, put into /etc/logrotate.d/etcd:`,
-    `#   ${logFile} { weekly rotate 4 compress missingok notifempty copytruncate }`,
+    `# Its log is ${logFile}.`,
     ...environment.flatMap(({ name, value, comment }) => [`# ${comment}`, `export ${name}=${quote(value)}`]),
   ].join('\n')}\n`;
 }

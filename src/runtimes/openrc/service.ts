@@ -2,6 +2,7 @@
 import { t } from '../../base/language.ts';
 import { quoteAll } from '../../base/quote.ts';
 import type { Layout } from '../layout.ts';
+import { listFirstStartFolders } from '../start-check/index.ts';
 import type { ServiceManager } from '../types.ts';
 import SHOW from './show.sh';
 import START from './start.sh';
@@ -15,9 +16,10 @@ export function createOpenrcManager({
   serviceName,
   confFile,
   dataDir,
+  walDir,
   unitFile,
   openrc,
-}: Pick<Layout, 'serviceName' | 'confFile' | 'dataDir' | 'unitFile' | 'openrc'>): ServiceManager {
+}: Pick<Layout, 'serviceName' | 'confFile' | 'dataDir' | 'walDir' | 'unitFile' | 'openrc'>): ServiceManager {
   if (serviceName === undefined || unitFile === undefined || openrc === undefined)
     throw new RangeError('this layout has no OpenRC service');
   // Its process is recognized by either argument: the configuration file, or the data directory if all settings are flags.
@@ -25,9 +27,15 @@ export function createOpenrcManager({
   const label = t`inspect OpenRC`;
   return {
     name: 'OpenRC',
-    start: (verb, seconds) => ({
+    start: (verb, seconds, isFirstStart) => ({
       script: START,
-      args: [...commonArgs, verb, seconds, unitFile],
+      args: [
+        ...commonArgs,
+        verb,
+        seconds,
+        unitFile,
+        ...(isFirstStart ? listFirstStartFolders({ dataDir, walDir }) : []),
+      ],
       label: `rc-service ${serviceName} ${verb}`,
       graceMs: 90_000,
     }),

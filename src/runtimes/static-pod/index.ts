@@ -12,7 +12,6 @@ import type { Layout } from '../layout.ts';
 import { SYSTEMD_INIT } from '../systemd/init.ts';
 import { buildUnitScript, listUnitCommands } from '../systemd/post-write.ts';
 import type { FileWrite, HostRuntime, RenderedFile, RuntimeHost, WrittenFile } from '../types.ts';
-import { withDisks } from '../with-disks.ts';
 import { checkKubelet } from './checks.ts';
 import {
   findRuntimeSocket,
@@ -25,6 +24,7 @@ import {
 import { buildStaticPodLayout, MANIFESTS } from './layout.ts';
 import { getEtcdImage, readStaticPod, renderStaticPod } from './manifest.ts';
 import { createKubeletManager } from './service.ts';
+import { withDisks } from './with-disks.ts';
 
 export const STATIC_POD: HostRuntime = {
   init: SYSTEMD_INIT,
@@ -49,6 +49,8 @@ export const STATIC_POD: HostRuntime = {
   readAwaitedDisks: (texts) => texts.flatMap(({ text }) => readDisks(text)),
   buildLayout: buildStaticPodLayout,
   getServiceManager: createKubeletManager,
+  // etcd's image has no shell for a start check.
+  listFirstStartFolders: () => [],
 
   renderFiles(member, host) {
     const { layout, image = getEtcdImage(member.version) } = host;

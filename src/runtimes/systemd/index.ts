@@ -5,6 +5,8 @@ import { renderEnvironmentFile } from '../../etcd/render.ts';
 import { selectDirectives } from '../../hosts/discovery/directives.ts';
 import { listServiceSettings, parseUnit } from '../../hosts/discovery/systemd.ts';
 import { describeOwnService } from '../own-service.ts';
+import { renderStartCheck, START_CHECK_FILE } from '../start-check/index.ts';
+import START_CHECK from '../start-check/start-check.sh';
 import type { HostRuntime, RuntimeHost } from '../types.ts';
 import { SYSTEMD_INIT } from './init.ts';
 import { buildSystemdLayout } from './layout.ts';
@@ -29,14 +31,14 @@ export const SYSTEMD: HostRuntime = {
   ...describeOwnService(SYSTEMD_INIT),
   isActiveOnlyWithEtcd: true,
   checks: {},
-  listInspectedFiles: ({ unitFile }) => [unitFile],
+  listInspectedFiles: ({ unitFile }) => [unitFile, START_CHECK_FILE],
   readConfiguration: (text) => ({ variables: parseEnvironmentFile(text) }),
   listOverrides: (host) => listUnitFiles(host).filter((path) => DROP_IN.test(path)),
   readAwaitedDisks: (texts) =>
     selectDirectives(listServiceSettings(texts)).flatMap(({ awaitedDisks = [] }) => awaitedDisks),
-  planRemoval: ({ layout }) => ({ steps: [], files: [layout.unitFile] }),
+  planRemoval: ({ layout }) => ({ steps: [], files: [layout.unitFile, START_CHECK_FILE] }),
   buildLayout: buildSystemdLayout,
-  getServiceManager: ({ serviceName }) => createSystemdManager(`${serviceName}.service`),
+  getServiceManager: createSystemdManager,
 
   listLaunches(host, { read, isMissing, managerEnvironment }) {
     const { layout, facts } = host;
@@ -50,10 +52,13 @@ export const SYSTEMD: HostRuntime = {
     return [{ launch, files: texts.map(({ path }) => path) }];
   },
 
-  renderFiles({ cluster, settings, environment }, { layout, binary, disks }) {
+  renderFiles(member, host) {
+    const { cluster, settings, environment } = member;
+    const { layout, binary, disks } = host;
     const { confFile, conf, unitFile, unit } = layout;
     return [
       { path: confFile, text: renderEnvironmentFile(cluster, settings, environment), owned: conf },
+      renderStartCheck(member, host, START_CHECK),
       ...(unitFile && unit ? [{ path: unitFile, text: renderUnit(cluster, layout, binary, disks), owned: unit }] : []),
     ];
   },
@@ -63,7 +68,9 @@ export const SYSTEMD: HostRuntime = {
     const hasFlags = (process?.argv.length ?? 0) > 1;
     const settingsReason =
       changedSettings ?? (hasFlags ? t`it is running with the flags of its previous unit` : undefined);
-    const isUnitWritten = written.some(({ path, changesDisksOnly }) => path === layout.unitFile && !changesDisksOnly);
+    const isUnitWritten = written.some(
+      ({ path, changesStartCheckOnly }) => path === layout.unitFile && !changesStartCheckOnly,
+    );
     return [
       ...(settingsReason ? [settingsReason] : []),
       ...(isUnitWritten || service?.needsReload ? [t`the unit changed`] : []),
@@ -76,11 +83,11 @@ export const SYSTEMD: HostRuntime = {
 
   // A changed unit is normally loaded by the restart that follows; if that is interrupted, systemd's "needs reload"
   // tells the next run. Two cases are reloaded here: a new unit that overrides the package's, which systemd does not
-  // mark, and a change of disks only, which no restart follows.
+  // mark, and a change of the start check only, which no restart follows.
   buildPostWriteScript: (layout, write) =>
     buildUnitScript(layout, write, {
       reload: write.written.some(
-        ({ path, isNew, changesDisksOnly }) => path === layout.unitFile && (isNew || changesDisksOnly),
+        ({ path, isNew, changesStartCheckOnly }) => path === layout.unitFile && (isNew || changesStartCheckOnly),
       ),
     }),
 };

@@ -2,6 +2,8 @@
 
 import { fillScript } from '../../base/fill-script.ts';
 import { t } from '../../base/language.ts';
+import type { Layout } from '../layout.ts';
+import { listFirstStartFolders } from '../start-check/index.ts';
 import type { ServiceManager } from '../types.ts';
 import startTemplate from './start.sh';
 
@@ -17,16 +19,22 @@ const STOP = 'exec systemctl stop -- "$1"';
 const SHOW = 'exec systemctl show -p ActiveState -p SubState -p Result -p NRestarts -p ExecMainStatus -- "$1"';
 const LOGS = 'exec journalctl --no-pager -o cat -n "$2" -u "$1"';
 
-/** @param unit name of the unit, e.g. `etcd.service` */
-export const createSystemdManager = (unit: string): ServiceManager => ({
-  name: 'systemd',
-  start: (verb) => ({ script: START, args: [verb, unit], label: `systemctl ${verb} ${unit}` }),
-  stop: () => ({ script: STOP, args: [unit], label: `systemctl stop ${unit}` }),
-  show: { script: SHOW, args: [unit], label: `systemctl show ${unit}` },
-  formatState,
-  logs: (count) => ({ script: LOGS, args: [unit, count], label: `journalctl -u ${unit}` }),
-  definition: `systemctl --no-pager cat ${unit}`,
-});
+export function createSystemdManager(layout: Pick<Layout, 'serviceName' | 'dataDir' | 'walDir'>): ServiceManager {
+  const unit = `${layout.serviceName}.service`;
+  return {
+    name: 'systemd',
+    start: (verb, _seconds, isFirstStart) => ({
+      script: START,
+      args: [verb, unit, ...(isFirstStart ? listFirstStartFolders(layout) : [])],
+      label: `systemctl ${verb} ${unit}`,
+    }),
+    stop: () => ({ script: STOP, args: [unit], label: `systemctl stop ${unit}` }),
+    show: { script: SHOW, args: [unit], label: `systemctl show ${unit}` },
+    formatState,
+    logs: (count) => ({ script: LOGS, args: [unit, count], label: `journalctl -u ${unit}` }),
+    definition: `systemctl --no-pager cat ${unit}`,
+  };
+}
 
 function formatState(lines: string[]): string {
   const values = new Map(lines.map((line) => line.split('=', 2) as [string, string]));

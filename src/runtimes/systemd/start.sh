@@ -1,5 +1,7 @@
-## Starts the member's unit. $1: `start` or `restart`. $2: the unit. It first removes the drop-in that an interrupted
-## package installation may have left, reloads changed units, and resets a failed state.
+## Starts the member's unit. $1: `start` or `restart`. $2: the unit. Then the folders for a first start. It removes
+## the drop-in that an interrupted package installation may have left, reloads changed units, and resets a failed state.
+. ../start-check/allow-first-start.sh
+(shift 2; allow_first_start "$@") || exit
 rm -f @REFUSAL@
 state=$(systemctl show -p ActiveState -p NeedDaemonReload -- "$2")
 case $state in *NeedDaemonReload=no*) ;; *) systemctl daemon-reload ;; esac

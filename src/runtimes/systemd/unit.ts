@@ -1,8 +1,12 @@
-/** A member's systemd unit. Avoid changing its text: a replay restarts every member whose unit has changed. */
+/**
+ * A member's systemd unit. Avoid changing its text: a replay restarts every member whose unit has changed, apart from
+ * the lines that `withoutStartCheck` removes.
+ */
 import { quoteUnitWord } from '../../base/quote.ts';
 import { renderDiskSettings } from '../../etcd/data-disk.ts';
 import { renderHeader } from '../../etcd/render.ts';
 import { type Layout, listWritablePaths } from '../layout.ts';
+import { START_CHECK_FILE } from '../start-check/index.ts';
 
 /**
  * The unit waits without limit for the other members, which may boot much later, and restarts without limit: a cluster
@@ -14,6 +18,8 @@ export function renderUnit(cluster: string, layout: Layout, binary: string, disk
   const capability = layout.keyFile.owner === 'root' ? 'CAP_DAC_READ_SEARCH' : '';
   // The lines that keep etcd from starting while such a disk is not mounted.
   const diskGuard = renderDiskSettings(disks);
+  // With "-", a deleted folder gets the start check's advice instead of an error of systemd.
+  const writablePaths = listWritablePaths(layout).map((path) => quoteUnitWord(`-${path}`));
   return `${renderHeader(cluster)}
 [Unit]
 Description=etcd member of ${cluster}
@@ -28,7 +34,8 @@ Type=notify
 User=etcd
 Group=etcd
 EnvironmentFile=${layout.confFile}
-${diskGuard.service}ExecStart=${quoteUnitWord(binary)}
+${diskGuard.service}ExecStartPre=/bin/sh ${START_CHECK_FILE}
+ExecStart=${quoteUnitWord(binary)}
 Restart=always
 RestartSec=2s
 # etcd reports ready once it has joined a quorum; until then it waits for the others.
@@ -42,7 +49,7 @@ NoNewPrivileges=yes
 CapabilityBoundingSet=${capability}
 AmbientCapabilities=${capability}
 ProtectSystem=strict
-ReadWritePaths=${listWritablePaths(layout).map(quoteUnitWord).join(' ')}
+ReadWritePaths=${writablePaths.join(' ')}
 ProtectHome=yes
 PrivateTmp=yes
 PrivateDevices=yes
@@ -65,3 +72,10 @@ SystemCallErrorNumber=EPERM
 WantedBy=multi-user.target
 `;
 }
+
+/**
+ * The unit without the lines that matter only before a start, so that a reload is enough for them. The writable paths
+ * change only together with etcd's settings.
+ */
+export const withoutStartCheck = (unit: string): string =>
+  unit.replace(/^(# The data is on a disk .*|(Wants|After)=.*\.mount|(ExecStartPre|ReadWritePaths)=.*)\n/gm, '');

@@ -34,7 +34,7 @@ function world(manager: ServiceManager, answers: Record<string, Answer>) {
   return { control, transport, ran, states };
 }
 
-const systemd = createSystemdManager('etcd.service');
+const systemd = createSystemdManager({ serviceName: 'etcd', dataDir: '/var/lib/etcd/homelab' });
 const START = 'systemctl start etcd.service';
 const SHOW = 'systemctl show etcd.service';
 const LOGS = 'journalctl -u etcd.service';
@@ -166,7 +166,7 @@ describe('a service manager with reasons of its own', () => {
   const command = (...words: string[]) => ({ script: '', args: [], label: words.join(' ') });
   const fake: ServiceManager = {
     name: 'fake',
-    start: command,
+    start: (verb, seconds) => command(verb, seconds),
     stop: (seconds) => command('stop', seconds),
     show: command('show'),
     logs: (count) => command('logs', count),

@@ -29,6 +29,7 @@ describe('uninstall', () => {
       '/var/lib/etcd/homelab',
       '/etc/etcd/ssl',
       '/etc/systemd/system/etcd.service',
+      '/etc/etcd-wizard/start-check.sh',
       'daemon-reload:pi1',
       '/etc/etcd/etcd.conf',
     ]);

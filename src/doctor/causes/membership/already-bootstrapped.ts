@@ -8,6 +8,7 @@ import { unique } from '../../../base/unique.ts';
 import { etcdIsRunning } from '../../checks/contradictions.ts';
 import { inPastedText } from '../../checks/helpers.ts';
 import { checkMembers } from '../../checks/membership.ts';
+import { WAL_MISSING } from '../../checks/start-refused.ts';
 import { quoteStatement } from '../../context/support.ts';
 import { quoteLine } from '../../engine/patterns.ts';
 import type { LogLine } from '../../evidence.ts';
@@ -67,6 +68,14 @@ const ALREADY_BOOTSTRAPPED: readonly Pattern[] = [
   },
   { match: /member \S{1,40} has already been bootstrapped/, searchIn: 'message-and-error', certainty: 'proved' },
 ];
+
+/** The plan knows which members still have data, and so whether it takes a replacement, a rescue or a restore. */
+const REFUSED_WITHOUT_WAL: Pattern = {
+  match: WAL_MISSING,
+  certainty: 'proved',
+  instructions: t`Its service refuses to start it without its data. The plan shows how to get the data back.`,
+  commands: ['etcd-wizard plan PROFILE'],
+};
 
 /** The user's words imply that the cluster has other members. */
 const HAS_OTHERS =
@@ -164,7 +173,7 @@ export const alreadyBootstrapped: Cause = {
   family: 'membership',
   title: t`The cluster lists this member as started, but its data directory is empty`,
   explanation: t`The member lost its data (a new disk, a different --data-dir, an unmounted volume) and starts as if the cluster were new. The other members still list it, and it cannot rejoin empty under its old identity. As long as they work, nothing is lost: it gets a new entry and copies the data from them.`,
-  patterns: ALREADY_BOOTSTRAPPED,
+  patterns: [...ALREADY_BOOTSTRAPPED, REFUSED_WITHOUT_WAL],
   checks: [checkMembers, detectLostMember, detectEmptyReturn, detectEmptyFollower],
   ruledOutByLaterOutput: [etcdIsRunning],
   rankAfterEvent: { 'host-remade': 1, 'disk-lost': 1 },

@@ -4,6 +4,7 @@ import { formatList } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
 import { quote } from '../../../base/quote.ts';
 import { describeProblem } from '../../../plan/recovery.ts';
+import { LEFT_OUT } from '../../checks/start-refused.ts';
 import type { Cause, Check } from '../types.ts';
 
 /** `returnedHosts` maps the name of each such host to its address. */
@@ -26,6 +27,14 @@ export const hostReturned: Cause = {
   family: 'membership',
   title: t`A host that a restore or rescue left out is running its old member again`,
   explanation: t`Its etcd does not know that the cluster went on without it. If a majority of the old members return, they form a second cluster. Clients that still list their addresses then read old data, and write data that the real cluster never sees.`,
+  patterns: [
+    {
+      match: LEFT_OUT,
+      certainty: 'proved',
+      title: t`The cluster was restored or rescued without this host, so its old member does not start`,
+      instructions: t`Add the host to the cluster again, with the command in that line.`,
+    },
+  ],
   checks: [detectReturnedHosts],
   leadsTo: ['cluster-id-mismatch', 'wrong-ca', 'ca-same-name-other-key'],
   instructions: t`Stop etcd on that host, and add the host to the cluster again.`,

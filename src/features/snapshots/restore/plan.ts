@@ -211,12 +211,12 @@ function warnOfSignatures(cluster: ClusterView, { command }: RestoreInput): Find
   });
 }
 
-/** Former members keep their data and still trust each other. Nothing can stop them while their hosts are out of reach. */
+/** Former members keep their data and still trust each other. Their start check needs a start, and an answer from this cluster. */
 function warnOfSecondCluster({ leftOut = [], formerSize }: RestoreInput): Findings {
   if (formerSize === undefined || leftOut.length < getQuorum(formerSize)) return [];
   const names = formatList(leftOut);
   return warn('second-cluster', [], {
-    what: t`If ${names} start again with their old disks, they form a second cluster.`,
+    what: t`If ${names} still run, or start without noticing this cluster, they form a second cluster.`,
     why: t`It has the old data and accepts writes that this cluster never sees.`,
     remedy: [
       t`Remove ${names} from every client’s endpoints. If one of them returns, run the doctor: it offers to stop the old member.`,

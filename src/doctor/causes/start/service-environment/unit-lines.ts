@@ -6,6 +6,7 @@ import type { Directive } from '../../../../hosts/discovery/types.ts';
 import { anyCaseOf } from '../../../any-of.ts';
 import { findMissingDisks } from '../../../checks/data-disk.ts';
 import { forEachMember } from '../../../checks/helpers.ts';
+import { isStartRefusal } from '../../../checks/start-refused.ts';
 import { COMMAND_STEPS, correctLines, formatDirective, isWithoutSettings } from '../../../checks/units.ts';
 import { quoteLine } from '../../../engine/patterns.ts';
 import type { Evidence, LogLine, MemberEvidence } from '../../../evidence.ts';
@@ -60,9 +61,10 @@ export const detectBrokenCommand: Check = ({ printed = [], lines }) => {
     }));
 };
 
-export const detectFaultyUnitLine = forEachMember((member) => {
-  // The line that waits for a missing disk fails on purpose.
-  if (member.notRunning === undefined || findMissingDisks(member) !== undefined) return undefined;
+export const detectFaultyUnitLine = forEachMember((member, { lines }) => {
+  // The wait for a missing disk and the start check fail on purpose.
+  const isRefused = lines.some((line) => line.host === member.name && isStartRefusal(line));
+  if (member.notRunning === undefined || isRefused || findMissingDisks(member) !== undefined) return undefined;
   const faulty = listFaultyDirectives(member);
   const quotedDirectives = formatList(faulty.map(formatDirective));
   if (faulty.length === 0) return undefined;
@@ -168,7 +170,7 @@ function findFailedCommand({ lines }: Evidence): Observation | [] {
   const failed = lines.filter((line) => PRE_COMMAND_FAILED.test(line.raw) && !isOfOtherService(line, lines));
   // systemd ignores the failure of a command with the prefix "-".
   const preCommands = lines.filter(({ raw }) => /^ExecStartPre=(?![@:+!|]*-)\S/.test(raw));
-  if (failed.length === 0 || findValue(lines, 'Type') === 'forking') return [];
+  if (failed.length === 0 || lines.some(isStartRefusal) || findValue(lines, 'Type') === 'forking') return [];
   const folder = preCommands.flatMap(({ raw }) => MAKES_FOLDER.exec(raw)?.groups?.folder ?? [])[0];
   return {
     title: t`A command that the unit runs before etcd (ExecStartPre=) fails, so etcd does not start`,

@@ -1,9 +1,6 @@
-/**
- * Adds a guard to a member's service file or manifest that makes etcd wait for its data disks, without causing a
- * restart.
- */
+/** Adds a guard to a member's manifest that makes etcd wait for its data disks, without causing a restart. */
 
-import type { RuntimeHost } from './types.ts';
+import type { RuntimeHost } from '../types.ts';
 
 /**
  * Renders the file with that guard. If the member has started and the guard would be the file's only change, it is left

@@ -1,0 +1,8 @@
+## Creates the folders in the arguments for the user etcd. They let start-check.sh pass a member without a write-ahead log.
+fail() { printf '%s\n' "$1" >&2; exit 70; }
+. ../../hosts/scripts/enter.sh
+allow_first_start() {
+  for folder; do
+    enter_or_create "$folder" 077 && chown etcd:etcd . || fail "$folder cannot be made"
+  done
+}
