@@ -11,7 +11,7 @@ import { TOKEN_FILES } from '../plan/applied/record.ts';
 import type { RevisionDrop, RevisionReading } from '../plan/revision-drop.ts';
 import type { Profile } from '../profile/schema.ts';
 import type { ClusterState } from '../state/cluster.ts';
-import { type HighestRevision, readHighestRevision, saveHighestRevision } from '../state/highest-revision.ts';
+import { type HighestRevision, readHighestRevision, saveHighestRevision, toDrop } from '../state/highest-revision.ts';
 import type { Sample } from './types.ts';
 
 /** A single member that has lost its data, or has formed a cluster of its own, does not speak for the cluster. */
@@ -59,8 +59,8 @@ export async function findRevisionDrop(
 
   let next: HighestRevision | undefined;
   if (saved === undefined || isReplaced) next = { clusterId, token, revision, at: Date.now() };
-  else if (saved.fellTo !== undefined) next = undefined;
-  else if (revision < saved.revision) next = { ...saved, fellTo: revision };
+  else if (saved.fall !== undefined) next = undefined;
+  else if (revision < saved.revision) next = { ...saved, fall: { revision, at: Date.now() } };
   else if (hasOtherId || (revision > saved.revision && Math.abs(Date.now() - saved.at) >= saveIntervalMs))
     next = { clusterId, token, revision, at: Date.now() };
   if (next === undefined) return toDrop(saved);
@@ -75,9 +75,6 @@ export async function findRevisionDrop(
 /** Whether another run has saved its reading since this one began. A record from the future shows that the clock was set back. */
 const isOutdated = (reading: RevisionReading, saved: HighestRevision | undefined): boolean =>
   saved !== undefined && reading.at < saved.at && saved.at <= Date.now();
-
-const toDrop = (record: HighestRevision | undefined): RevisionDrop | undefined =>
-  record?.fellTo === undefined ? undefined : { from: record.revision, to: record.fellTo, seenAt: record.at };
 
 const readOwnToken = async (profile: Profile, state: ClusterState): Promise<string | undefined> =>
   profile.etcd.token ?? (await state.read().catch(() => undefined))?.resolved?.token;

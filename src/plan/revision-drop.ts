@@ -21,15 +21,16 @@ export interface RevisionDrop {
   to: number;
   /** When the cluster was seen at `from`, in epoch milliseconds. */
   seenAt: number;
+  /** When it was seen at `to`. */
+  fellAt: number;
 }
 
 export const describeDrop = ({ from, to, seenAt }: RevisionDrop): string =>
   t`The cluster went back to revision ${to}, from ${from} at ${formatMoment(new Date(seenAt))}: acknowledged writes are missing.`;
 
 export const listDropSteps = (profileArg: string): string[] => [
-  t`To get the data back, find the last backup that has it, and restore that:`,
+  t`To get the data back, restore the last backup that has it. This lists them:`,
   `etcd-wizard snapshot list ${profileArg}`,
-  `etcd-wizard snapshot restore ${profileArg} FILE`,
   t`To keep the present data, confirm the plan of a replay:`,
   `etcd-wizard replay ${profileArg}`,
 ];

@@ -4,6 +4,7 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as z from 'zod';
 import { parseJson } from '../base/objects.ts';
+import type { RevisionDrop } from '../plan/revision-drop.ts';
 import { readIfExists, writeJson } from './files.ts';
 
 const schema = z.object({
@@ -13,8 +14,8 @@ const schema = z.object({
   revision: z.number(),
   /** When it was saved, in epoch milliseconds within the range of a Date. */
   at: z.number().min(0).max(8e15),
-  /** The lower revision that was seen afterward. */
-  fellTo: z.number().optional(),
+  /** The lower revision that was seen afterward, and when. */
+  fall: z.object({ revision: z.number(), at: z.number() }).optional(),
 });
 
 export type HighestRevision = z.infer<typeof schema>;
@@ -31,6 +32,9 @@ export async function readHighestRevision(state: State): Promise<HighestRevision
   const text = await readIfExists(getPath(state)).catch(() => undefined);
   return schema.safeParse(parseJson(text ?? '')).data;
 }
+
+export const toDrop = (record: HighestRevision | undefined): RevisionDrop | undefined =>
+  record?.fall && { from: record.revision, to: record.fall.revision, seenAt: record.at, fellAt: record.fall.at };
 
 /** A full disk must not break a health report. */
 export const saveHighestRevision = (state: State, record: HighestRevision): Promise<void> =>

@@ -19,7 +19,7 @@ async function checkHealth(revision: number, clusterId = 7n) {
   return { code, drop: JSON.parse(output).revisionDrop };
 }
 const HEALTHY = { code: 0, drop: undefined };
-const FAILED = { code: 3, drop: { from: 50, to: 20, seenAt: expect.any(Number) } };
+const FAILED = { code: 3, drop: { from: 50, to: 20, seenAt: expect.any(Number), fellAt: expect.any(Number) } };
 
 function setHostsToken(token: string | undefined): void {
   for (const host of Object.values(cluster.hosts)) {

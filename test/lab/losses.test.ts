@@ -112,11 +112,11 @@ it('counts the writes on a host that a rescue leaves out by mistake', { timeout 
 const checkHealth = async (code: number) => JSON.parse(await runWizard(lab, 'health homelab --once --json', code));
 
 it('fails health after a restore by hand, until a restore or a replay', { timeout }, async () => {
-  const save = async () => /\/\S+\.db/.exec(await runWizard(lab, 'snapshot save homelab'))?.[0];
+  const save = () => runWizard(lab, 'snapshot save homelab');
   await askMember(lab.host(0), 'snapshot save /root/older.db');
   const older = await lab.host(0).sh('gzip </root/older.db | base64');
   await write(lab.host(0), 5);
-  const newer = await save();
+  await save();
   const members = lab.hosts.map(({ name, address }) => `${name}=https://${address}:2380`).join();
   async function restoreByHand(): Promise<void> {
     await checkHealth(0);
@@ -134,9 +134,10 @@ it('fails health after a restore by hand, until a restore or a replay', { timeou
   await restoreByHand();
   const [finding] = JSON.parse(await runWizard(lab, 'doctor homelab --json', 5)).findings;
   expect(finding.id).toBe('revision-went-back');
-  const [list, restore] = finding.fix.commands.map((each: string) => each.replace('etcd-wizard ', ''));
-  await runWizard(lab, list);
-  await run(`${restore.replace('FILE', newer)} --over homelab --yes`);
+  // The newest backup has the wrong data.
+  await save();
+  const list = await runWizard(lab, finding.fix.commands[0].replace('etcd-wizard ', ''));
+  await run(`${/snapshot restore .*/.exec(list)?.[0]} --over homelab --yes`);
   expect(await listMissing()).toEqual([]);
 
   await restoreByHand();

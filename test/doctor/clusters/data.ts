@@ -110,6 +110,13 @@ export const DATA: ClusterCase[] = [
     'a container whose log is not on the host',
     all(hasPart('dataDir', { hasWal: false }), has({ container: { name: 'etcd' } })),
   ],
+  [
+    'proved revision-went-back',
+    'the cluster serves at a lower revision than this computer has seen',
+    ({ evidence }) => {
+      evidence.revisionDrop = { from: 4711, to: 1, seenAt: Date.UTC(2026, 5, 15), fellAt: Date.UTC(2026, 5, 16) };
+    },
+  ],
   ['proved quota-exceeded', 'the alarm NOSPACE', ({ pi2 }) => void pi2.sample?.alarms.push('NOSPACE')],
   [
     'likely member-down, likely service-restarts',

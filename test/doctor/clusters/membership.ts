@@ -80,13 +80,6 @@ const noneIsAsked: Break = ({ evidence }) => {
 /** A wrong verdict on these would have the user discard a member's data, or misjudge the quorum. */
 const CLOSE_CALLS: ClusterCase[] = [
   [
-    'proved revision-went-back',
-    'the cluster serves at a lower revision than this computer has seen',
-    ({ evidence }) => {
-      evidence.revisionDrop = { from: 4711, to: 1, seenAt: Date.UTC(2026, 5, 15) };
-    },
-  ],
-  [
     'proved host-returned',
     'a host that a rescue left out runs its old member',
     ({ evidence }) => {

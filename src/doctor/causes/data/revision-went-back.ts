@@ -10,6 +10,6 @@ export const revisionWentBack: Cause = {
   title: t`The cluster has gone back to older data`,
   explanation: t`etcd numbers its changes, and that revision only rises. It falls if the members’ data is emptied, or replaced with an older copy.`,
   checks: [({ revisionDrop }) => (revisionDrop ? { text: describeDrop(revisionDrop), isDecisive: true } : [])],
-  instructions: t`To get the data back, restore the last backup that has it. To keep the present data instead, run "etcd-wizard replay PROFILE" and confirm its plan.`,
-  commands: ['etcd-wizard snapshot list PROFILE', 'etcd-wizard snapshot restore PROFILE FILE'],
+  instructions: t`To keep the present data, run a replay and confirm its plan. To get the data back, restore the last backup that has it. This lists them:`,
+  commands: ['etcd-wizard snapshot list PROFILE'],
 };
