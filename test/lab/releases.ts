@@ -13,6 +13,7 @@ export const VERSION_1_3 = 'f9a41ad6';
 export const VERSION_1_4 = '53b894f8';
 export const VERSION_1_5 = '27814d65';
 export const VERSION_1_6 = 'cb621e9b';
+export const VERSION_1_7 = 'f07bf974';
 
 export const RELEASES = [
   '616d8f1',
@@ -25,6 +26,7 @@ export const RELEASES = [
   VERSION_1_4,
   VERSION_1_5,
   VERSION_1_6,
+  VERSION_1_7,
 ] as const;
 export type ReleaseCommit = (typeof RELEASES)[number];
 
