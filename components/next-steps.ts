@@ -1,4 +1,4 @@
-/** The keys that the result screen offers after a cluster's first run, such as for scheduling backups. */
+/** The keys that the result screen offers after a cluster's first run, such as for connecting a client. */
 import { t } from '../src/base/language.ts';
 import { KIT_KEY } from './common-keys.ts';
 import type { NextStep } from './screens/run-success.ts';
@@ -7,7 +7,6 @@ import type { NextStep } from './screens/run-success.ts';
 const STEPS: readonly (readonly [id: string, key: string, title: string])[] = [
   ['shell', 'e', t`open a shell with etcdctl ready to use`],
   ['handoffs', 'p', t`connect a client: your own program, Kubernetes, …`],
-  ['backups', 'b', t`schedule daily backups`],
   ['recovery-kit', KIT_KEY, t`save a recovery kit, in case this computer is lost`],
 ];
 

@@ -219,7 +219,7 @@ function renderOffer(fact: string, offer: string, command: string, cells: number
 function buildBackups(view: View, { name, snapshots }: Profile, cells: number): Panel {
   const key = findKey(view, 'backups');
   const panel = { title: t`Backups`, note: renderKey(view, 'backups', t`manage`) };
-  if (snapshots === undefined)
+  if (!snapshots)
     return {
       ...panel,
       body:

@@ -25,7 +25,7 @@ import type { Plan } from '../plan/types.ts';
 import { inspectChain } from '../plan/view.ts';
 import { copyFields, type FieldPath, listDifferences } from '../profile/differences.ts';
 import { CLIENT_NAME } from '../profile/names.ts';
-import { parseProfile } from '../profile/parse.ts';
+import { parseApplied } from '../profile/parse.ts';
 import type { Profile } from '../profile/schema.ts';
 import { readLastApplied, saveLastApplied } from '../state/last-applied.ts';
 import { isFinishedBy } from './journal.ts';
@@ -129,7 +129,7 @@ function markSeen({ state, history }: ConvergeOptions, { serial, profile }: Seen
   const missedFields = bypassedProfile ? listDifferences(profile, bypassedProfile).map(({ path }) => path) : [];
   if (bypassedProfile === undefined || missedFields.length === 0) return saveLastApplied(state, { serial, profile });
   const earlierSettings = seenRecord?.saved ?? seenRecord?.profile ?? bypassedProfile;
-  const merged = parseProfile(copyFields(profile, earlierSettings, missedFields));
+  const merged = parseApplied(copyFields(profile, earlierSettings, missedFields));
   return saveLastApplied(state, { serial, profile, saved: merged.ok ? merged.profile : earlierSettings });
 }
 

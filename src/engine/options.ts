@@ -8,7 +8,7 @@
 import type { WizardError } from '../base/errors.ts';
 import type { HostFacts } from '../base/facts.ts';
 import type { CaSource } from '../ca/types.ts';
-import type { Transport } from '../hosts/transport.ts';
+import type { AnnouncedScript, Transport } from '../hosts/transport.ts';
 import type { CertificateAuthority, TlsCredentials } from '../pki/types.ts';
 import type { Allowed } from '../plan/allowed.ts';
 import type { History } from '../plan/applied/history.ts';
@@ -176,6 +176,8 @@ export interface HostJob extends JobPlan {
   /** Stores its decisions before the first host is changed. */
   record?(run: ConvergeOptions): Promise<void>;
   steps: Partial<Steps>;
+  /** The scripts that its step runs for this action, so that they can share a check of the sudo password. */
+  listScripts?(action: Action): AnnouncedScript[];
 }
 
 /** Keeps the files on the clients' hosts in step with the cluster. Its actions come after all others. */

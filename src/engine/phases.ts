@@ -69,7 +69,7 @@ export async function runPhases(runOfAllHosts: Run): Promise<RoundResult> {
   // The hosts that this run has changed. They decide whether an error means "failed" or "partly applied".
   const touched = new Set<string>();
   const { announceSetup } = await import('./apply/announce.ts');
-  announceSetup(options.service, run.members, plan);
+  announceSetup(options, run.members, plan);
   try {
     return await withLocks({ ...options, transports }, async (signal, guardedTransports, locks) => {
       // Another run may have changed the hosts before the lock was taken.

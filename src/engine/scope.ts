@@ -74,7 +74,8 @@ function listEditsThatMayWait(options: ConvergeOptions): Difference[] {
  * A first backup schedule does not wait in this layer, because a new host would get no backups. The second layer keeps it from the
  * existing hosts.
  */
-const isFirstSchedule = ({ path, from }: Difference): boolean => path.join() === 'snapshots' && from === undefined;
+const isFirstSchedule = ({ path, from, to }: Difference): boolean =>
+  path.join() === 'snapshots' && !from && Boolean(to);
 
 /** Reads the hosts as a plan does, without planning. */
 export async function inspectCluster(

@@ -64,6 +64,12 @@ export const NOTIFY = {
   },
 } satisfies HostTimer;
 
+/** etcd reads no file of a job, and the jobs rewrite their results by themselves. */
+export const isTimerFile = (path: string): boolean =>
+  [RENEWAL, SNAPSHOTS, NOTIFY].some(
+    ({ folder, starters }) => `${path}/`.startsWith(`${folder}/`) || Object.values(starters).includes(path),
+  );
+
 /** The root-owned files that install a job on a host. */
 export interface HostTimerFiles {
   files: { path: string; text: string; mode: number }[];

@@ -18,6 +18,8 @@ interface Workload {
    * to a client. Read it with {@link skipsUnrelatedWork}.
    */
   postpones?: true;
+  /** Set by `snapshot schedule`: a host that cannot take backups is tried again, and fails the run. */
+  requiresBackups?: true;
   /**
    * The command to repeat when a check recommends `--take-over`, which lets a run stop another etcd. Default: a replay.
    */

@@ -66,6 +66,7 @@ export function planJobs(cluster: ClusterView, view: HostView): Action[] {
     packages,
     manager,
     round: actions[firstWithMissingTool]?.round,
+    ...(jobActions.every(({ action, missing }) => action.isOptional || missing.length === 0) && { isOptional: true }),
   });
   return actions.toSpliced(firstWithMissingTool, 0, ...installation);
 }

@@ -69,7 +69,7 @@ export function splitPlan(plan: Plan, withAccepted = false): PlanParts {
  * out.
  */
 function describeSettingLoss(change: SettingChange): PreflightFinding {
-  const isSectionRemoved = change.path.length === 1 && change.to === null;
+  const isSectionRemoved = change.path.length === 1 && !change.to;
   const what = isSectionRemoved ? t`This plan ${change.loss}.` : formatChange(change);
   return warn('setting-changed', [], { what, why: '', isLoss: true });
 }

@@ -151,7 +151,7 @@ function checkSnapshotFolder(parsed: Parsed, report: ReportProblem): void {
     [dataDir ?? [], walDir ?? []].flat(),
   );
   const dataFolders = ['/var/lib/etcd', ...configuredFolders];
-  const { directory = '' } = parsed.snapshots ?? {};
+  const { directory = '' } = parsed.snapshots || {};
   if (dataFolders.some((path) => `${directory}/`.startsWith(`${path}/`)))
     report(
       ['snapshots', 'directory'],

@@ -68,11 +68,11 @@ function fromTree(tree: Tree): ProfileFile {
 
 /**
  * Prepares a tree for comparison by removing its local fields. An empty list and `false` are removed too, because they
- * mean the same as an absent field, except in `access` and in etcd's flags.
+ * mean the same as an absent field, except in `access`, `snapshots` and etcd's flags.
  */
 function normalize(value: unknown, path: FieldPath): unknown {
   const isEtcdFlag = path[1] === 'extraArgs';
-  const isEmptyMeaningful = path.at(-1) === 'access' || isEtcdFlag;
+  const isEmptyMeaningful = path.at(-1) === 'access' || path.join() === 'snapshots' || isEtcdFlag;
   if (!isEmptyMeaningful && (value === false || isDeepStrictEqual(value, []))) return undefined;
   if (Array.isArray(value)) return value.map((each) => normalize(each, [...path, '']));
   if (!isObject(value)) return isEtcdFlag ? String(value) : value;

@@ -4,12 +4,14 @@ import * as z from 'zod';
 import { formatList } from '../base/format.ts';
 import { t } from '../base/language.ts';
 import { findNearestName } from '../base/nearest.ts';
+import { isObject } from '../base/objects.ts';
 import { hasOwnAuthority } from './authority.ts';
 import { checkAcrossFields } from './cross-check.ts';
 import { usesKubeadmLayout } from './kubeadm.ts';
 import { listReleaseArchives } from './releases.ts';
 import type { Parsed, ParseResult, Profile, ProfileProblem } from './schema.ts';
 import { formatField, profileSchema, SCHEMA_VERSION } from './schema.ts';
+import { snapshots } from './snapshots-schema.ts';
 
 export function parseProfile(value: unknown): ParseResult {
   const parsed = profileSchema.safeParse(value);
@@ -28,6 +30,14 @@ export function parseProfile(value: unknown): ParseResult {
     !problems.some((known) => field.startsWith(known.field) || known.field.startsWith(field));
   if (remainder.success) problems.push(...checkAcrossFields(remainder.data).filter(isNew));
   return { ok: false, problems };
+}
+
+/** Parses settings that were applied. They state every default, so without `snapshots` the cluster has no backups yet. */
+export function parseApplied(value: unknown): ParseResult {
+  if (!isObject(value) || value.snapshots !== undefined) return parseProfile(value);
+  const parsed = parseProfile({ ...value, snapshots: false });
+  if (parsed.ok) delete parsed.profile.snapshots;
+  return parsed;
 }
 
 function withDefaults(parsed: Parsed): Profile {
@@ -61,6 +71,9 @@ function toProblems(issue: z.core.$ZodIssue, value: unknown): ProfileProblem[] {
     value: getValueAt(value, where),
     expected,
   });
+  // The section may be a boolean, too. The errors of its fields say more than that neither form fits.
+  if (issue.code === 'invalid_union' && path.join() === 'snapshots')
+    return (issue.errors[0] ?? []).flatMap((inner) => toProblems({ ...inner, path: [...path, ...inner.path] }, value));
   if (issue.code === 'unrecognized_keys') {
     const known = listFields(path);
     return issue.keys.map((key) => {
@@ -105,6 +118,7 @@ function getShape(path: readonly (string | number)[]): Readonly<Record<string, z
       ? unwrapOptional(schema.unwrap())
       : schema;
   const schemaAtPath = path.reduce<unknown>((schema, key) => {
+    if (schema === profileSchema && key === 'snapshots') return snapshots;
     if (schema instanceof z.ZodArray) return unwrapOptional(schema.element);
     return schema instanceof z.ZodObject ? unwrapOptional(schema.shape[key]) : undefined;
   }, profileSchema);

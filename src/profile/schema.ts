@@ -23,7 +23,7 @@ import {
 import { CLIENT_NAME, LOGIN_NAME, METRICS_URL, PROFILE_NAME } from './names.ts';
 import { notify } from './notify-schema.ts';
 import { RELEASED_ARCHES } from './releases.ts';
-import { snapshots } from './snapshots-schema.ts';
+import { snapshotsSection } from './snapshots-schema.ts';
 
 export const SCHEMA_VERSION = 1;
 
@@ -169,7 +169,7 @@ export const profileSchema = z.strictObject({
   etcd: etcd.prefault({}),
   ca: ca.prefault({}),
   certificates: certificates.prefault({}),
-  snapshots: snapshots.optional(),
+  snapshots: snapshotsSection,
   notify: notify.optional(),
   consumers: z.array(consumer).default(['etcdctl']),
 });
@@ -186,7 +186,9 @@ export type KeyAlgorithm = Parsed['certificates']['keyAlgorithm'];
  * A profile with every default filled in, except for what is decided from the hosts or by a run (`etcd.install`,
  * `version`, `token`, `ca.fingerprint`).
  */
-export interface Profile extends Parsed {
+export interface Profile extends Omit<Parsed, 'snapshots'> {
+  /** `false`: the user has turned backups off. Absent only in the settings of a cluster that has yet to get them. */
+  snapshots?: Parsed['snapshots'] | undefined;
   addressing: 'dns' | 'ip';
   etcd: Parsed['etcd'] & { dataDir: string };
   ca: Parsed['ca'] & { peers: 'separate' | 'same' };

@@ -20,10 +20,22 @@ export const snapshots = z.strictObject(
     /** Off-site copies of the snapshots. */
     copies: copies.optional(),
   },
-  { error: t`settings such as { every: 1d, keep: 7 }; {} uses these defaults` },
+  { error: t`settings such as { every: 1d, keep: 7 }, or false for no backups` },
 );
 
 export type SnapshotSettings = z.output<typeof snapshots>;
+
+export const DEFAULT_SCHEDULE: SnapshotSettings = snapshots.parse({});
+
+/** Backups are on unless the section is `false`. */
+export const snapshotsSection = z
+  .union([snapshots, z.boolean()])
+  .prefault({})
+  .transform((section) => (section === true ? { ...DEFAULT_SCHEDULE } : section));
+
+/** @returns undefined without scheduled backups */
+export const getSchedule = <Settings>({ snapshots }: { snapshots?: Settings | boolean | undefined }) =>
+  typeof snapshots === 'boolean' ? undefined : snapshots;
 
 /** The folder in which each host keeps this cluster's snapshots. */
 export const getSnapshotFolder = (cluster: string, { directory }: Pick<SnapshotSettings, 'directory'>): string =>

@@ -74,12 +74,11 @@ function pickClonedSettings(file: ProfileFile, dropped: readonly string[]): Prof
   // A path that contains the cluster's name belongs to the original cluster.
   const isOriginalsFolder = (value: unknown) => typeof value === 'string' && value.split('/').includes(name);
   const fields = CLONED_FIELDS.filter((field) => dropped.includes(`etcd.${field}`) && !isOriginalsFolder(etcd[field]));
-  const { copies: _copies, ...backups } = snapshots ?? {};
+  const { copies: _copies, ...backups } = typeof snapshots === 'object' ? snapshots : {};
   return {
     etcd: Object.fromEntries(fields.map((field) => [field, etcd[field]])),
     ...(hasClientFields && { certificates: { clients } }),
-    // `snapshots: {}` means daily backups. The interval is spelled out, because the wizard drops empty sections.
-    ...(snapshots && { snapshots: { every: '1d', ...backups } }),
+    snapshots: typeof snapshots === 'boolean' ? snapshots : backups,
   };
 }
 

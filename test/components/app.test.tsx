@@ -71,7 +71,7 @@ describe('setting up a cluster', () => {
 
   test('offers the next steps once the cluster is healthy, and returns home from its page', async () => {
     const { shows, press, matchesSnapshot, onExit } = await setUp();
-    await matchesSnapshot('b  schedule daily backups');
+    await matchesSnapshot('K  save a recovery kit');
     await press(KEY.enter);
     await shows('esc home');
     await press(KEY.escape);

@@ -17,6 +17,7 @@ function readProfile(settings: object = {}) {
     schemaVersion: 1,
     name: 'homelab',
     hosts: [{ name: 'pi1', address: '10.0.11.1' }],
+    snapshots: false,
     ...settings,
   });
   return result.ok ? result.profile : expect.unreachable(JSON.stringify(result.problems));

@@ -1,11 +1,10 @@
 /** Everything by which hosts work by themselves, as it is written there. After a change: npx vitest run test/hosts/timers.test.ts -u */
-import { it } from 'vitest';
+import { expect, it } from 'vitest';
 import { renderHostRenewal } from '../../src/ca/vault/host-renewal.ts';
 import type { VaultProfile } from '../../src/ca/vault/identity.ts';
 import type { HostTimerFiles } from '../../src/etcd/host-timers.ts';
 import { SNAPSHOTS } from '../../src/etcd/host-timers.ts';
 import { renderHostSnapshots } from '../../src/features/snapshots/schedule/host-files.ts';
-import type { Profile } from '../../src/profile/schema.ts';
 import { profileOf } from '../etcd/fixtures.ts';
 import { ALPINE, type Changes, DEBIAN, expectFiles, GENTOO, list, present, type Row } from './timer-files.ts';
 
@@ -62,7 +61,7 @@ it('hosts save and copy snapshots as in the file', async () => {
   const write = ({ profile: changes, facts }: Row) => {
     const profile = profileOf({ snapshots: {}, ...changes });
     const all = [{ ...DEBIAN, ...facts }];
-    const files = renderHostSnapshots(profile, profile.snapshots as NonNullable<Profile['snapshots']>, all, {
+    const files = renderHostSnapshots(profile, profile.snapshots || expect.fail(), all, {
       password: 'word',
     });
     return list(files.pi1 as HostTimerFiles);

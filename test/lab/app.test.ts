@@ -94,7 +94,7 @@ describe('wizard', () => {
     expect(await screen.visible()).not.toContain('q quit');
     const left = (await screen.text()).split('\n');
     expect(left.join('\n')).toContain('homelab is healthy: 3 of 3 up, tolerates 1 failure');
-    for (const next of ['shell homelab', 'handoff prometheus homelab', 'snapshot schedule homelab'])
+    for (const next of ['shell homelab', 'handoff prometheus homelab', 'snapshot list homelab'])
       expect(left.some((line) => line.startsWith(`  etcd-wizard ${next} `))).toBe(true);
     expect(left.join('\n')).not.toContain('handoff kubeadm');
     expect(await lab.run(['health', 'homelab', '--once'])).toMatchObject({ code: 0 });

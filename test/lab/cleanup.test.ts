@@ -28,7 +28,7 @@ describe('a cluster that a released version upgraded from the package', () => {
   beforeAll(async () => {
     lab = await Lab.start({ init: ['systemd', 'systemd', 'openrc'] });
     env = await serveReleases(lab, '3.5');
-    await lab.controller.profile({ etcd: { install: 'package', dataDir: DATA } });
+    await lab.controller.profile({ etcd: { install: 'package', dataDir: DATA }, snapshots: undefined });
     await run('profile import homelab.yaml');
     await run('replay homelab');
     await run('certs export homelab --client root --out root');

@@ -120,7 +120,7 @@ export class Controller {
   }
 
   /**
-   * Writes a profile for all hosts of the lab (user pi, members by address) into the home.
+   * Writes a profile for all hosts of the lab (user pi, members by address, no backups) into the home.
    * @param overrides top-level fields; `hosts` replaces the list, `ssh` and `user` change how every host is reached
    * @returns its path
    */
@@ -136,7 +136,10 @@ export class Controller {
     }));
     const path = join(this.home, file);
     // JSON is YAML.
-    await writeFile(path, `${JSON.stringify({ schemaVersion: 1, name: 'homelab', hosts, ...overrides }, null, 2)}\n`);
+    await writeFile(
+      path,
+      `${JSON.stringify({ schemaVersion: 1, name: 'homelab', hosts, snapshots: false, ...overrides }, null, 2)}\n`,
+    );
     return path;
   }
 }

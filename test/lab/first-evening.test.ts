@@ -54,6 +54,8 @@ describe.skipIf((await findEtcd(DEFAULT_ETCD)) === undefined)('the first evening
     await expectPrompt(screen, 0);
 
     const { members } = await expectAllWell(lab, 'homelab', env);
+    for (const host of lab.hosts)
+      expect(await host.sh('ls /var/backups/etcd-snapshots/homelab/*.db | wc -l')).toBe('1\n');
     expect(members.map(({ sample }) => sample.version)).toEqual(Array(3).fill(NEW_CLUSTER_RELEASE));
   });
 

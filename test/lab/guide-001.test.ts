@@ -83,7 +83,6 @@ describe.skipIf(!hasKubelet)('guide 001 with an existing CA', () => {
       text = text.replace(`10.0.0.${6 + index}`, address);
     });
     profile = join(lab.controller.home, 'kubeadm-etcd.yaml');
-    text += 'snapshots: {}\n';
     await writeFile(profile, text);
   });
   afterAll(async () => await lab?.stop());

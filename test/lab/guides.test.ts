@@ -208,7 +208,7 @@ systemctl restart etcd`);
   });
 
   it('back up, and restore keys and all data', async () => {
-    await follow('back-up-and-recover', 'Turn on daily backups');
+    await follow('back-up-and-recover', 'Daily backups');
     await follow('back-up-and-recover', 'Keep a recovery kit');
     const [list] = read('back-up-and-recover', 'Restore deleted keys');
     const [file] = /homelab-pi\S+\.db/.exec(await run(list)) ?? [];

@@ -114,7 +114,7 @@ describe('the hosts of K3s', { timeout: 400_000 }, () => {
   it('are connected to the next cluster, also over the files that 1.1.0 leaves', async () => {
     const rebuild = async () => {
       await lab.controller.exec('sh', ['-c', 'rm -r .config/etcd-wizard .local/state/etcd-wizard/homelab']);
-      await buildCluster(lab);
+      await buildCluster(lab, { snapshots: undefined });
       await pasteAll(lab, (await run(CONNECT)).replace(/.*get\.k3s\.io.*/g, ''));
       await server().sh('systemctl is-active k3s && systemctl is-enabled k3s');
     };

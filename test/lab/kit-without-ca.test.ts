@@ -26,7 +26,9 @@ it.skipIf(cli === undefined || !hasTerminal)('a kit of 1.5.0 restores on a termi
     expect(code, stderr).toBe(0);
   };
   const existing = { certFile: '~/ca.pem', keyFile: '~/key.pem' };
-  await runRelease(`profile import ${await first.profile({ ca: { source: 'existing', existing } })}`);
+  await runRelease(
+    `profile import ${await first.profile({ ca: { source: 'existing', existing }, snapshots: undefined })}`,
+  );
   await runRelease('replay homelab');
   expect(await askMember(lab.host(0), 'put earlier kept')).toContain('OK');
   await runRelease(`snapshot save homelab --to ${next.home}/kit --with-state --passphrase-file passphrase`);

@@ -40,7 +40,7 @@ describe.each(Object.entries(LOCALES))('in the language %s', (language, LANG) =>
     // The key, too: the words alone may be part of a title.
     await screen.shows(new RegExp(`y ${texts.apply}`), 60_000);
     await screen.press('y');
-    await shows('schedule daily backups', 90_000);
+    await shows('open a shell with etcdctl ready to use', 90_000);
     await screen.press('Enter');
     // With the dot: the run's result has the word, too.
     await screen.shows(new RegExp(`● ${texts.healthy}`));

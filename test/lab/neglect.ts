@@ -44,7 +44,11 @@ export async function neglect(lab: Lab, given: Case, { cli, profile }: Setup = {
     const result = await lab.run([...args, '--yes'], { env, cli });
     expect(result.code, result.stdout + result.stderr).toBe(0);
   };
-  await run('profile', 'import', await lab.controller.profile(profile, { user: 'pat' }));
+  await run(
+    'profile',
+    'import',
+    await lab.controller.profile({ ...(cli && { snapshots: undefined }), ...profile }, { user: 'pat' }),
+  );
   await run('replay', 'homelab');
   expect(await askMember(lab.host(0), 'put earlier kept')).toContain('OK');
 

@@ -45,7 +45,7 @@ async function buildCluster(cli: string | undefined, { command }: Change): Promi
   await startAgain(lab);
   await lab.controller.exec('rm', ['-rf', '.config/etcd-wizard', 'root', 'backups']);
   const hosts = lab.hosts.slice(0, 3).map(({ name, address }) => ({ name, address, ssh: { user: 'pi' } }));
-  await succeed(`profile import ${await lab.controller.profile({ hosts })} --yes`, cli);
+  await succeed(`profile import ${await lab.controller.profile({ hosts, snapshots: undefined })} --yes`, cli);
   await succeed('replay homelab --yes', cli);
   await succeed('certs export homelab --client root --out root', cli);
   await askEtcd(lab, 'put', 'written', 'by the release');

@@ -14,7 +14,7 @@ it.skipIf(version12 === undefined)('1.2.0 and the present build read each otherâ
   const lab = await Lab.start({ hosts: 1 });
   onTestFinished(() => lab.stop());
   const first = lab.controller;
-  const profile = await first.profile({ certificates: { extraSans: ['etcd.home.arpa'] } });
+  const profile = await first.profile({ certificates: { extraSans: ['etcd.home.arpa'] }, snapshots: undefined });
   await succeed(first, `profile import ${profile}`, version12);
   await succeed(first, 'replay homelab', version12);
 

@@ -22,7 +22,7 @@ export async function testPack(commit: ReleaseCommit): Promise<void> {
     await writeFile(passphrase, 'a long passphrase for the pack', { mode: 0o600 });
     const pack = `${join(first.home, 'homelab.pack')} --passphrase-file ${passphrase}`;
     const hosts = [{ name: 'pi1', address: lab.host(0).address, ssh: { user: 'pi' } }];
-    await succeed(first, `profile import ${await first.profile({ hosts })}`, cli);
+    await succeed(first, `profile import ${await first.profile({ hosts, snapshots: undefined })}`, cli);
     await succeed(first, 'replay homelab', cli);
     await succeed(first, 'certs export homelab --client root --out root', cli);
     await askEtcd(lab, 'put', 'written', 'by the release');

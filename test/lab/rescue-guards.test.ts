@@ -27,7 +27,8 @@ beforeEach(async () => {
   survivor = lab.host(0);
   others = lab.hosts.slice(1);
   state = new ClusterState(join(lab.controller.home, '.local/state/etcd-wizard'), 'homelab');
-  await buildCluster(lab);
+  // An earlier release has to read the profile.
+  await buildCluster(lab, { snapshots: undefined });
   await write(survivor);
 }, timeout);
 afterEach(() => lab.stop());

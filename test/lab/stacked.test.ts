@@ -45,6 +45,7 @@ describe.skipIf(!hasKubelet)('guide 003 with etcd on the control-plane hosts', (
       text = text.replace(`address: 192.168.100.${200 + index}`, `address: ${address}\n    ssh: { user: pi }`);
     });
     profile = join(lab.controller.home, 'masters.yaml');
+    text += 'snapshots: false\n';
     await writeFile(profile, text);
   });
   afterAll(async () => await lab?.stop());
@@ -195,8 +196,12 @@ describe.skipIf(!hasKubelet)('guide 003 with etcd on the control-plane hosts', (
       const [before, running] = [await readFileTrees(), await pids()];
       const login = `pi@${lab.host(0).address}`;
       expect(await run('adopt', login, '--name', 'plane')).toContain('3 members inspected, nothing changed');
-      expect(await run('replay', 'plane')).toContain('nothing to do');
       expect(await readFileTrees()).toEqual(before);
+      const readKubernetes = () => Promise.all(lab.hosts.map((host) => host.tree('/etc/kubernetes')));
+      const kubeadmFiles = await readKubernetes();
+      // It sets up the backups.
+      await run('replay', 'plane', '--yes');
+      expect(await readKubernetes()).toEqual(kubeadmFiles);
       expect(await pids()).toEqual(running);
       const manifests = await each(`cat ${MANIFEST}`);
       await run('certs', 'renew', 'plane', '--all', '--yes');

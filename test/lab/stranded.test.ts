@@ -25,7 +25,11 @@ async function run(args: readonly string[] = [], code = 0, cli?: string): Promis
 
 async function build(options: LabOptions = { etcd: '3.6' }, cli?: string, profile = {}): Promise<void> {
   lab = await Lab.start({ ...options, changesAddresses: true });
-  await run(['profile', 'import', await lab.controller.profile(profile, { user: 'pat' })], 0, cli);
+  await run(
+    ['profile', 'import', await lab.controller.profile({ snapshots: undefined, ...profile }, { user: 'pat' })],
+    0,
+    cli,
+  );
   await run(['replay', 'homelab'], 0, cli);
   await lab.run(['certs', 'export', 'homelab', '--client', 'root', '--out', 'root'], { cli });
   await askEtcd(lab, 'put', 'before', 'the change');

@@ -58,7 +58,7 @@ describe('problems of an invalid profile', () => {
       ),
       'etcd.version (line 8) is 3.5: expected a version in quotes, such as "3.5.16"': `${GOOD}etcd: { version: 3.5 }\n`,
       'snapshots.every (line 8) is "5m": expected a number of hours or days, such as 6h or 1d': `${GOOD}snapshots: { every: 5m }\n`,
-      'snapshots (line 8) is true: expected settings such as { every: 1d, keep: 7 }; {} uses these defaults': `${GOOD}snapshots: true\n`,
+      'snapshots (line 8) is 7: expected settings such as { every: 1d, keep: 7 }, or false for no backups': `${GOOD}snapshots: 7\n`,
       'snapshots.directory (line 8) is "/var/lib/etcd/x": expected a directory outside etcd’s data directory, which is moved when the data is replaced': `${GOOD}snapshots: { directory: /var/lib/etcd/x }\n`,
       'etcd.clientPort (line 8) is 70000: expected a port between 1 and 65535': `${GOOD}etcd: { clientPort: 70000 }\n`,
       'etcd.image (line 8) is "mirror.home/etcd:3.5.24-0": expected no image: only static pods (runtime: static-pod) use one': `${GOOD}etcd: { image: mirror.home/etcd:3.5.24-0 }\n`,

@@ -131,7 +131,14 @@ export class FakeCluster extends Home {
     const hosts = members.map((name) => ({ name, ...describeHost(name), ...parse(`{ ${fields[name] ?? ''} }`) }));
     const { etcd, ...sections } = parse(more) ?? {};
     const ports = { clientPort: client, peerPort: peer };
-    const profile = { schemaVersion: 1, name: 'lab', hosts, etcd: { ...ports, ...etcd }, ...sections };
+    const profile = {
+      schemaVersion: 1,
+      name: 'lab',
+      hosts,
+      etcd: { ...ports, ...etcd },
+      snapshots: false,
+      ...sections,
+    };
     await mkdir(dirname(this.#profile), { recursive: true, mode: 0o700 });
     await writeFile(this.#profile, stringify(profile));
   }

@@ -15,7 +15,10 @@ export async function runningCluster(home: Home, etcd: string, clients: readonly
       `  - { name: ${name}, zone: z-${name}, address: 127.0.0.1, clientPort: ${clientPort}, peerPort: ${peerPort} }`,
   );
   const named = `certificates: { clients: [${clients.map((commonName) => `{ commonName: ${commonName} }`).join(', ')}] }`;
-  await writeFile(join(home.path, 'lab.yaml'), `schemaVersion: 1\nname: lab\nhosts:\n${hosts.join('\n')}\n${named}\n`);
+  await writeFile(
+    join(home.path, 'lab.yaml'),
+    `schemaVersion: 1\nname: lab\nhosts:\n${hosts.join('\n')}\n${named}\nsnapshots: false\n`,
+  );
   const state = new ClusterState(join(home.path, '.local/state/etcd-wizard'), 'lab');
   await state.saveCa('client', { certificatePem: cluster.authority.caPem });
   for (const commonName of clients) {

@@ -179,7 +179,8 @@ describe('cloning a profile', () => {
   });
 
   it.each([
-    [{}, { every: '1d' }, []],
+    [{}, undefined, []],
+    [false, false, []],
     [{ every: '6h', keep: 3 }, { every: '6h', keep: 3 }, []],
     [{ every: '2d', copies: { to: '/mnt/nas' } }, { every: '2d' }, ['snapshots.copies']],
   ])('keeps the backups %j and etcd’s flags, and needs no DNS names', (snapshots, expected, dropped) => {

@@ -19,7 +19,7 @@ export function BackupsPage({ name, services, message, onAction, onOperate, onBa
   if (isKitOpen) return <KitPage {...{ name, services, onOperate }} onBack={() => setKitOpen(false)} />;
   if (error !== undefined) return <ErrorScreen error={error} onBack={onBack} />;
   if (saved === undefined) return <LoadingScreen name={name} what={t`reading the profile`} onBack={onBack} />;
-  const settings = saved.profile.snapshots;
+  const settings = saved.profile.snapshots || undefined;
   const choose = (id: BackupAction) =>
     id === 'save-daily' || id === 'stop-daily' ? onOperate({ kind: id }) : onAction(id);
   const isChecking = settings !== undefined && lastBackup.value === undefined && lastBackup.error === undefined;

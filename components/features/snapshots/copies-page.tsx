@@ -1,4 +1,5 @@
 /** Asks where the hosts keep off-cluster copies of their snapshots. */
+
 import type { ReactNode } from 'react';
 import { t } from '../../../src/base/language.ts';
 import type { OperationPageProps } from '../../feature.ts';
@@ -11,7 +12,7 @@ export function CopiesPage({ name, services, message, last, onOperate, onBack }:
   const { value: saved, error } = useLoaded(() => services.loadProfile(name));
   if (error !== undefined) return <ErrorScreen error={error} onBack={onBack} />;
   if (saved === undefined) return <LoadingScreen name={name} what={t`reading the profile`} onBack={onBack} />;
-  const savedLocation = saved.profile.snapshots?.copies?.to;
+  const savedLocation = (saved.profile.snapshots || undefined)?.copies?.to;
   return (
     <ProposalScreen
       title={line(bold(name), dim(t`   off-site copies`))}

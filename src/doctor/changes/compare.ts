@@ -1,6 +1,7 @@
 /** Lists what differs between a cluster as it is and as it was when it was last healthy. */
 
 import { t } from '../../base/language.ts';
+import { isTimerFile } from '../../etcd/host-timers.ts';
 import type { EtcdMember } from '../../etcd/members.ts';
 import type { HealthyCluster, HealthyHost } from '../../state/last-healthy.ts';
 
@@ -58,6 +59,8 @@ export function compareHost(host: string, before: HealthyHost, present: PresentH
 function compareFiles(before: HealthyHost, { record, skewMs, asked, changedAt }: PresentHost): Change[] {
   const paths = new Set([...Object.keys(before.files), ...Object.keys(record.files)]);
   return [...paths].flatMap((path) => {
+    // The record of an earlier release has them.
+    if (isTimerFile(path)) return [];
     const [oldValue, newValue] = [before.files[path], record.files[path]];
     const changed = changedAt(path);
     const at = changed === undefined ? undefined : changed - skewMs;
@@ -77,8 +80,9 @@ function compareFiles(before: HealthyHost, { record, skewMs, asked, changedAt }:
 
 /** Reports added and removed unit files. Those in `files` are skipped, because `compareFiles` covers them. */
 function compareUnits({ files, unitFiles: oldValue }: HealthyHost, { unitFiles: newValue }: HealthyHost): Change[] {
-  const added = newValue.filter((path) => !oldValue.includes(path) && files[path] === undefined);
-  const gone = oldValue.filter((path) => !newValue.includes(path) && files[path] === undefined);
+  const isOther = (path: string) => files[path] === undefined && !isTimerFile(path);
+  const added = newValue.filter((path) => !oldValue.includes(path) && isOther(path));
+  const gone = oldValue.filter((path) => !newValue.includes(path) && isOther(path));
   return [
     ...added.map((path) => ({ what: t`${path} was added`, path })),
     ...gone.map((path) => ({ what: t`${path} was removed`, path })),

@@ -16,7 +16,6 @@ import WRITE_RECORD from '../write-record.sh';
 import { SWITCH_SCRIPT } from './archive.ts';
 import SEND_SCRIPT from './archive-send.sh';
 import ENSURE_USER from './ensure-user.sh';
-import type { ServiceControl } from './service.ts';
 
 /** The scripts of short steps, by the kind of action. Any other script gets its own sudo call. */
 const SCRIPTS: Partial<Record<Action['kind'], AnnouncedScript>> = {
@@ -26,21 +25,28 @@ const SCRIPTS: Partial<Record<Action['kind'], AnnouncedScript>> = {
   files: { script: BOOT, loadedScript: PUT_SCRIPT },
 };
 
-function listScripts(service: ServiceControl, transport: Transport, { steps, start }: Turn): AnnouncedScript[] {
+type Providers = Pick<ApplyContext, 'service' | 'jobs'>;
+
+function listScripts(
+  { service, jobs = [] }: Providers,
+  transport: Transport,
+  { steps, start }: Turn,
+): AnnouncedScript[] {
   const script = start && service.getStartScript?.(transport);
-  return [...steps.flatMap(({ kind }) => SCRIPTS[kind] ?? []), ...(script ? [{ script }] : [])];
+  const jobScripts = steps.flatMap((step) => jobs.flatMap((job) => job.listScripts?.(step) ?? []));
+  return [...steps.flatMap(({ kind }) => SCRIPTS[kind] ?? []), ...(script ? [{ script }] : []), ...jobScripts];
 }
 
-export function announceSteps({ transports, service }: ApplyContext, turn: Turn): void {
-  const transport = transports.get(turn.host);
-  transport?.announce?.(listScripts(service, transport, turn));
+export function announceSteps(context: ApplyContext, turn: Turn): void {
+  const transport = context.transports.get(turn.host);
+  transport?.announce?.(listScripts(context, transport, turn));
 }
 
 /**
  * Announces the whole setup of a new cluster, from taking the lock to releasing it. Its hosts work in parallel, so a
  * root shell rarely waits long enough to end. If it does, the later steps are announced again.
  */
-export function announceSetup(service: ServiceControl, transports: ReadonlyMap<string, Transport>, plan: Plan): void {
+export function announceSetup(providers: Providers, transports: ReadonlyMap<string, Transport>, plan: Plan): void {
   if (plan.state !== 'new' || plan.waiting || plan.unfinished) return;
   for (const turn of listTurns(plan.actions)) {
     const transport = transports.get(turn.host);
@@ -48,7 +54,7 @@ export function announceSetup(service: ServiceControl, transports: ReadonlyMap<s
     // A package manager gets its own sudo call, and the root shell would end meanwhile.
     if (transport === undefined || hasStep('install-package') || hasStep('install-tools')) continue;
     const upload = hasStep('send-archive') ? [{ script: SEND_SCRIPT }] : [];
-    announceLock(transport, [...upload, ...listScripts(service, transport, turn), { script: WRITE_RECORD }]);
+    announceLock(transport, [...upload, ...listScripts(providers, transport, turn), { script: WRITE_RECORD }]);
     announceFacts(transport);
   }
 }

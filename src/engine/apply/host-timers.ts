@@ -4,7 +4,9 @@
  */
 import type { HostTimer, HostTimerFiles } from '../../etcd/host-timers.ts';
 import { putBundle } from '../../hosts/bundle.ts';
-import type { RemoteFile, Transport } from '../../hosts/transport.ts';
+import BOOT from '../../hosts/scripts/boot.sh';
+import { PUT_SCRIPT } from '../../hosts/scripts/put.ts';
+import type { AnnouncedScript, RemoteFile, Transport } from '../../hosts/transport.ts';
 import type { ApplyContext } from '../options.ts';
 import { getTransport } from './context.ts';
 import { runScript } from './run-script.ts';
@@ -24,13 +26,38 @@ export async function findOnHosts<T>(
   return undefined;
 }
 
-interface Setup {
+interface FirstRun {
+  /** The script's name in the timer's folder, with its argument for the first run. */
+  script: string;
+  /** A command that runs if the timer or its script fails. `$1` is the timer's folder. */
+  afterFailure?: string;
+}
+
+function renderFirstRun(
+  { unit }: HostTimer,
+  { start: startCommands }: HostTimerFiles,
+  { script, afterFailure }: FirstRun,
+): string {
+  // A start through systemd shows that the script can run within the unit's sandbox. The script exits without doing its
+  // work then, because the wizard holds the host's lock.
+  const trialStart = `{ systemctl start ${unit} 2>/dev/null || {
+  printf '%s\\n' "systemd cannot start it (status $(systemctl show -p ExecMainStatus --value ${unit})): journalctl -u ${unit}"; exit 1; }; }`;
+  const usesSystemd = startCommands.some((command) => command.startsWith('systemctl'));
+  const steps = [...startCommands, `"$1"/${script}`, ...(usesSystemd ? [trialStart] : [])];
+  return afterFailure === undefined ? steps.join(' && ') : `(${steps.join(' && ')}) || { ${afterFailure}; exit 1; }`;
+}
+
+/** The scripts that {@link setUpTimer} runs. */
+export const listSetupScripts = (timer: HostTimer, files: HostTimerFiles, firstRun: FirstRun): AnnouncedScript[] => [
+  { script: BOOT, loadedScript: PUT_SCRIPT },
+  { script: renderFirstRun(timer, files, firstRun) },
+];
+
+interface Setup extends FirstRun {
   folderMode: number;
   /** A folder below the timer's own that only root may enter. */
   secretFolder?: string;
   secrets: RemoteFile[];
-  /** The script's name in the timer's folder, with its argument for the first run. */
-  script: string;
   /** `step`, `what` and `next` describe a failure, as in `runScript`. */
   step: string;
   what: string;
@@ -39,10 +66,12 @@ interface Setup {
 
 export async function setUpTimer(
   context: ApplyContext,
-  { folder, result: resultFile, unit }: HostTimer,
-  { host, files, start: startCommands }: HostTimerFiles & { host: string },
-  { folderMode, secretFolder, secrets, script, step, what, next }: Setup,
+  timer: HostTimer,
+  action: HostTimerFiles & { host: string },
+  { folderMode, secretFolder, secrets, step, what, next, ...firstRun }: Setup,
 ): Promise<void> {
+  const { folder, result: resultFile } = timer;
+  const { host, files } = action;
   const folders = [
     { path: '/etc/etcd-wizard', mode: 0o755, ...ROOT },
     { path: folder, mode: folderMode, ...ROOT },
@@ -58,13 +87,7 @@ export async function setUpTimer(
     { folders, files: [emptyResult, ...timerFiles, ...secrets], versioned: [] },
     { privileged: true, signal: context.signal },
   );
-  // A start through systemd shows that the script can run within the unit's sandbox. The script exits without doing its
-  // work then, because the wizard holds the host's lock.
-  const trialStart = `{ systemctl start ${unit} 2>/dev/null || {
-  printf '%s\\n' "systemd cannot start it (status $(systemctl show -p ExecMainStatus --value ${unit})): journalctl -u ${unit}"; exit 1; }; }`;
-  const usesSystemd = startCommands.some((command) => command.startsWith('systemctl'));
-  const steps = [...startCommands, `"$1"/${script}`, ...(usesSystemd ? [trialStart] : [])];
-  await runScript(context, host, steps.join(' && '), {
+  await runScript(context, host, renderFirstRun(timer, action, firstRun), {
     args: [folder],
     timeoutMs: 5 * 60_000,
     step,

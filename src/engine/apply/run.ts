@@ -186,10 +186,12 @@ async function perform(context: ApplyContext, action: Action, work: () => Promis
   const { id, host, kind } = action;
   if (context.signal.aborted) throw new WizardError('interrupted', 'Interrupted.', { host, step: kind });
   const began = context.now();
-  const report = async (state: 'started' | 'done' | 'failed', error?: WizardError) => {
+  const report = async (state: 'started' | 'done' | 'failed' | 'skipped', error?: WizardError) => {
     const now = context.now();
     const elapsedMs = state === 'started' ? undefined : now - began;
-    context.emit({ type: 'action', id, host, kind, state, detail: error?.withoutHost, elapsedMs });
+    // A failure's reason follows when the run ends with it.
+    const detail = state === 'skipped' ? [error?.withoutHost, error?.why].join(' ').trim() : error?.withoutHost;
+    context.emit({ type: 'action', id, host, kind, state, detail, elapsedMs });
     await context.state.journal({ at: new Date(now).toISOString(), action: id, state, code: error?.code, elapsedMs });
   };
   await report('started');
@@ -198,6 +200,7 @@ async function perform(context: ApplyContext, action: Action, work: () => Promis
     await work();
   } catch (thrown) {
     const error = asWizardError(thrown);
+    if (action.isOptional && (error.code === 'remote' || error.code === 'install')) return report('skipped', error);
     // The failure may be a full disk on this computer. Then the journal cannot be written either.
     await report('failed', error).catch(() => undefined);
     throw error;

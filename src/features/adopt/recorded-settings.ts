@@ -59,6 +59,8 @@ export function addRecordedSettings(
   // The parsed profile has defaults for the lists of clients and connected programs, to which recorded entries are added.
   const { certificates, consumers } = parsed.profile;
   const base = { ...measured, certificates: { ...measured.certificates, clients: certificates.clients }, consumers };
+  // The hosts show that they take no backups, but only the record shows that the user wants none.
+  if (record.profile.snapshots === false) base.snapshots ??= false;
   const file = copyFields<ProfileFile>(
     base,
     // The record's SSH settings are those of the computer that wrote it, so this computer's replace them.

@@ -46,7 +46,6 @@ export const DRILL: OperationPlan = {
       stopWithoutQuorum(cluster),
       describeOutage(cluster),
       noteControlPlane(cluster),
-      noteMissingSnapshots(cluster),
     ]);
     const resolved = { versions: {}, ...cluster.input.state.resolved, token: cluster.token };
     if (findings.some(({ severity }) => severity === 'stop')) return { findings, actions: [], resolved };
@@ -162,12 +161,4 @@ const noteControlPlane = ({ hosts, input: { profile } }: ClusterView): Findings 
     what: t`The Kubernetes API server on each of these hosts is unavailable while its etcd is stopped.`,
     why: t`It uses only the local member. Pods keep running, and the API servers on the other hosts stay available.`,
     isLoss: true,
-  });
-
-const noteMissingSnapshots = ({ hosts, input: { profile }, profileArg }: ClusterView): Findings =>
-  profile.snapshots === undefined &&
-  note('drill-no-snapshots', hosts, {
-    what: t`No backups are scheduled, so the drill tests a snapshot of the current data.`,
-    why: t`This shows that etcd can restore a snapshot, but you have no backup to recover from.`,
-    remedy: [t`To schedule daily backups:`, `etcd-wizard snapshot schedule ${profileArg}`],
   });

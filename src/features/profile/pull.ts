@@ -57,7 +57,9 @@ export async function pullProfile(
   if (changedPaths.length === 0)
     return { outcome: 'nothing-to-do', summary: [t`The saved profile has all changes from other computers.`] };
 
-  const file = copyFields(withDefaultLists(loaded), withOwnSsh(effectiveSettings, loaded.file), changedPaths);
+  // In a profile, only `false` says that there are no backups.
+  const theirSettings = { ...effectiveSettings, snapshots: effectiveSettings.snapshots ?? false };
+  const file = copyFields(withDefaultLists(loaded), withOwnSsh(theirSettings, loaded.file), changedPaths);
   const { profile } = readProfile(writeProfile(file), t`${name} with this change`);
   const backup = `${loaded.path}.${formatStamp(Date.now())}`;
   const plan = {

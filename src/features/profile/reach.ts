@@ -10,6 +10,7 @@ import { isOwnLogin } from '../../hosts/ssh-target.ts';
 import { getOwnClient } from '../../profile/consumers.ts';
 import { METRICS_URL } from '../../profile/names.ts';
 import type { Profile, ProfileHost, SshSettings } from '../../profile/schema.ts';
+import { getSchedule } from '../../profile/snapshots-schema.ts';
 import type { LoadedProfile } from '../../profile/store.ts';
 
 /** @returns lines for the user, with control characters escaped */
@@ -54,7 +55,9 @@ function listArchives({ archives }: Profile['etcd']): string[] {
 }
 
 /** Where the hosts' jobs send data. */
-function listDestinations({ snapshots, notify }: Profile): string[] {
+function listDestinations(profile: Profile): string[] {
+  const { notify } = profile;
+  const snapshots = getSchedule(profile);
   const mailServer = [notify?.login, notify?.server].filter(Boolean).join(' @ ');
   return [
     ...(snapshots ? [t`  snapshots  all data is saved in ${snapshots.directory}`] : []),

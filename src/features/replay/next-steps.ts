@@ -27,9 +27,7 @@ export function listNextSteps(profile: Profile, name: string): string[] {
       const why = DESCRIPTION_BY_PROGRAM[kind];
       return why === undefined ? [] : [[`handoff ${kind} ${profileArg}`, why] as const];
     }),
-    profile.snapshots
-      ? [`snapshot list ${profileArg}`, t`list the backups`]
-      : [`snapshot schedule ${profileArg}`, t`daily backups`],
+    ...(profile.snapshots ? [[`snapshot list ${profileArg}`, t`list the backups`] as const] : []),
     [`snapshot save ${profileArg} --with-state`, t`save a recovery kit`],
   ];
   // The comments are not aligned, so that the lines fit into 80 columns.

@@ -18,7 +18,7 @@ export function defineSnapshotCommands(snapshot: CliCommand): void {
     .examples(
       'etcd-wizard snapshot save homelab --to ~/backups',
       'etcd-wizard snapshot restore homelab ~/backups/FILE',
-      'etcd-wizard snapshot schedule homelab --every 1d --keep 7',
+      'etcd-wizard snapshot schedule homelab --every 6h --keep 20',
     );
   addSavingCommands(snapshot);
   addReadingCommands(snapshot);

@@ -63,6 +63,7 @@ export const snapshots: Feature = {
   // The scheduled backups, which run on the hosts' timers.
   loadJob: async () => (await import('./schedule/job.ts')).snapshotJob,
   createHealthCheck: async ({ profile, connections }) =>
-    profile.snapshots &&
-    (await import('./schedule/health.ts')).createSnapshotCheck(profile, profile.snapshots, connections),
+    profile.snapshots
+      ? (await import('./schedule/health.ts')).createSnapshotCheck(profile, profile.snapshots, connections)
+      : undefined,
 };

@@ -11,6 +11,7 @@ import { formatJsonLine } from '../../frontends/headless.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { createInteraction } from '../../frontends/run.ts';
 import { formatError, formatTable } from '../../frontends/text.ts';
+import { getSchedule } from '../../profile/snapshots-schema.ts';
 import { openProfile } from '../../profile/store.ts';
 import { loadSecretFiles } from '../../runner/converge.ts';
 import { formatBytes } from '../../terminal/units.ts';
@@ -37,7 +38,7 @@ export async function listSnapshots(given: CommandIo, reference: string, options
   const found = await findBackups(io, request);
   const { backups, hosts, copies } = found;
   if (io.flags.json) {
-    if (profile.snapshots === undefined) {
+    if (!profile.snapshots) {
       const error = createUnscheduledError(profile.name, reference);
       io.out(formatJsonLine({ ...error.toJSON(), backups: backups.map(describeBackup) }));
       return error.exitCode;
@@ -45,8 +46,8 @@ export async function listSnapshots(given: CommandIo, reference: string, options
     io.out(formatJsonLine(toJson(found)));
   } else {
     printBackups(io, backups, reference);
-    printProblems(io, found, profile.snapshots?.copies?.to);
-    if (profile.snapshots === undefined) throw createUnscheduledError(profile.name, reference);
+    printProblems(io, found, getSchedule(profile)?.copies?.to);
+    if (!profile.snapshots) throw createUnscheduledError(profile.name, reference);
   }
   return copies?.error !== undefined || hosts.some(({ isUnread }) => isUnread) ? EXIT.unknown : EXIT.ok;
 }

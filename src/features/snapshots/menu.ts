@@ -10,6 +10,7 @@ import { t } from '../../base/language.ts';
 import { formatKey, parseKey } from '../../etcd/key-text.ts';
 import type { PlainMenuEntry } from '../../frontends/plain/menu.ts';
 import { createInteraction } from '../../frontends/run.ts';
+import { getSchedule } from '../../profile/snapshots-schema.ts';
 import type { MenuTools } from '../../runner/feature.ts';
 import { BACK, chooseOrType } from '../../runner/menu-prompts.ts';
 import { scheduleOperation } from './operations.ts';
@@ -21,7 +22,7 @@ import { scheduleOperation } from './operations.ts';
 const ALL_DELETED = '\\deleted';
 
 export async function printBackupStatus({ services, prompter }: MenuTools, name: string): Promise<void> {
-  const { snapshots } = (await services.loadProfile(name)).profile;
+  const snapshots = getSchedule((await services.loadProfile(name)).profile);
   const [, scheduleText] = describeSchedule(snapshots);
   prompter.printText(scheduleText);
   for (const [severity, text] of await services.readLastBackup(name))
@@ -29,7 +30,7 @@ export async function printBackupStatus({ services, prompter }: MenuTools, name:
 }
 
 export async function listBackupEntries(tools: MenuTools, name: string): Promise<PlainMenuEntry[]> {
-  const { snapshots } = (await tools.services.loadProfile(name)).profile;
+  const snapshots = getSchedule((await tools.services.loadProfile(name)).profile);
   const runs: Record<BackupAction, () => Promise<unknown>> = {
     'save-daily': () => scheduleOperation.run(tools.io, name, {}),
     'stop-daily': () => scheduleOperation.run(tools.io, name, { off: true }),
@@ -104,7 +105,7 @@ async function restoreKeysWithPrompts(tools: MenuTools, name: string): Promise<v
 
 /** Asks for a destination, and runs `snapshot schedule --copy-to` with it. */
 async function copyWithPrompts({ io, services, prompter }: MenuTools, name: string): Promise<void> {
-  const to = (await services.loadProfile(name)).profile.snapshots?.copies?.to;
+  const to = getSchedule((await services.loadProfile(name)).profile)?.copies?.to;
   if (to !== undefined) prompter.printText(t`The hosts copy their snapshots to ${to}. Enter "none" to stop.`);
   const example = `${to === undefined ? '' : `[${to}], `}USER@HOST:/FOLDER, /mnt/usb, s3:https://SERVER/BUCKET`;
   // An empty answer keeps the present destination, or goes back if there is none.

@@ -10,7 +10,7 @@ import type { CommandIo } from '../../frontends/io.ts';
 import { DECLINED } from '../../frontends/run-types.ts';
 import { inspectCertificate } from '../../pki/certificate.ts';
 import type { Action } from '../../plan/types.ts';
-import { getSnapshotFolder } from '../../profile/snapshots-schema.ts';
+import { getSchedule, getSnapshotFolder } from '../../profile/snapshots-schema.ts';
 import { type LoadedProfile, ProfileStore } from '../../profile/store.ts';
 import { adviseLogins } from '../../runner/advise-logins.ts';
 import { canAsk } from '../../runner/confirm.ts';
@@ -119,7 +119,7 @@ function listNextSteps(
   takenOver: readonly string[],
   actions: readonly Action[],
 ): string[] {
-  const { snapshots } = profile;
+  const snapshots = getSchedule(profile);
   const hostsWithSnapshots = actions.filter(({ id }) => id.startsWith('host-snapshots-end:')).map(({ host }) => host);
   const takenOverHosts = profile.hosts.filter(({ name }) => takenOver.includes(name));
   return [

@@ -86,8 +86,7 @@ const describeDisconnectedProgram: DescribeLoss = (change, { profile }, all) => 
  */
 const LOSSES: Readonly<Record<string, DescribeLoss>> = {
   snapshots: ({ from, to }) =>
-    to === undefined &&
-    ((from as Profile['snapshots'])?.copies ? t`stops backups and off-site copies` : t`stops backups`),
+    !to && isObject(from) && (from.copies ? t`stops backups and off-site copies` : t`stops backups`),
   'snapshots.keep': describeFewerBackups,
   'snapshots.directory': () => t`existing backups stay in the old directory, and are no longer listed`,
   'snapshots.copies': ({ to }) => to === undefined && t`stops off-site copies`,

@@ -54,7 +54,7 @@ function readSnapshots(
   wantedProfile: Profile,
   assumedSettings: Profile,
 ): Profile['snapshots'] {
-  const { every: wantedInterval = '' } = wantedProfile.snapshots ?? {};
+  const { every: wantedInterval = '' } = wantedProfile.snapshots || {};
   const schedules = hosts.flatMap(({ facts }) => {
     const schedule = snapshotsSchema.safeParse(readSnapshotSettings(facts.files[SNAPSHOTS.settings]?.content)).data;
     if (schedule === undefined) return [];
@@ -65,7 +65,9 @@ function readSnapshots(
   // If the record has no schedule, and only some hosts (such as a new member) have the wanted one, it is not in effect
   // yet.
   const isOnlyOnNewHosts = otherSchedules.length === 0 && schedules.length < hosts.length;
-  if (assumedSettings.snapshots === undefined && isOnlyOnNewHosts) return undefined;
+  if (!assumedSettings.snapshots && isOnlyOnNewHosts) return assumedSettings.snapshots;
+  // The recorded schedule is gone from the hosts. If the user wants that, a run has turned it off.
+  if (schedules.length === 0 && wantedProfile.snapshots === false) return false;
   const recordedSchedule = otherSchedules.find((each) => isDeepStrictEqual(each, assumedSettings.snapshots));
   return recordedSchedule ?? otherSchedules[0] ?? schedules[0];
 }

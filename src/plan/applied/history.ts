@@ -6,7 +6,7 @@
  */
 import type { Difference } from '../../profile/differences.ts';
 import type { Owns } from '../../profile/owned-fields.ts';
-import { parseProfile } from '../../profile/parse.ts';
+import { parseApplied } from '../../profile/parse.ts';
 import type { Profile, ProfileFile } from '../../profile/schema.ts';
 import type { SeenRecord } from './record.ts';
 
@@ -42,7 +42,7 @@ export interface History {
 export function applyOwnEdit(settings: Profile, { ownEdit }: History): Profile {
   if (ownEdit === undefined) return settings;
   try {
-    const parsed = parseProfile(ownEdit(settings));
+    const parsed = parseApplied(ownEdit(settings));
     return parsed.ok ? parsed.profile : settings;
   } catch {
     // An edit throws if it does not fit, as when it removes a member that has already left.

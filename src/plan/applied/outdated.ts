@@ -9,6 +9,7 @@ import { formatMoment } from '../../base/time.ts';
 import { findListed, listMembers } from '../../etcd/members.ts';
 import { type Difference, keepOverlapping, listDifferences } from '../../profile/differences.ts';
 import type { Profile } from '../../profile/schema.ts';
+import { DEFAULT_SCHEDULE } from '../../profile/snapshots-schema.ts';
 import { ROTATION_PHASES } from '../controller-state.ts';
 import { type PreflightFinding, stop } from '../finding.ts';
 import { planCluster } from '../plan.ts';
@@ -70,7 +71,7 @@ export function listUnseenChanges(
     listDifferences(effectiveSettings, savedProfile),
     listDifferences(record.profile, savedProfile),
   );
-  if (seenRecord === undefined) return withoutAlreadyApplied(cluster, differences, savedProfile);
+  if (seenRecord === undefined) return withoutAlreadyApplied(cluster, differences.filter(isDecided), savedProfile);
   // The reachable members have missed the last run. Serial numbers are comparable only under the same cluster token.
   const isOlderRecord =
     record.serial < seenRecord.serial && record.profile.etcd.token === seenRecord.profile.etcd.token;
@@ -78,13 +79,18 @@ export function listUnseenChanges(
   // As in a three-way merge, both sides are compared with the settings that they last had in common.
   // After a run with a profile given by its path, `saved` has the settings that the saved profile last agreed with.
   const commonSettings = seenRecord.saved ?? seenRecord.profile;
-  const localEdits = listDifferences(commonSettings, savedProfile);
+  // The default schedule is no edit, although the cluster had no backups then.
+  const { snapshots = DEFAULT_SCHEDULE } = commonSettings;
+  const localEdits = listDifferences({ ...commonSettings, snapshots }, savedProfile);
   const changesElsewhere = listDifferences(commonSettings, record.profile);
   return keepOverlapping(differences, changesElsewhere).filter((difference) => {
     const [localEdit] = keepOverlapping(localEdits, [difference]);
     return localEdit === undefined || revertsEntry(difference, localEdit);
   });
 }
+
+/** That a cluster has yet to get backups is no decision of another computer. */
+const isDecided = ({ path, from }: Difference): boolean => path.join() !== 'snapshots' || from !== undefined;
 
 /** Whether the difference changes an entry of a list that the user's own edit of that list has left alone. */
 function revertsEntry({ from, to }: Difference, edit: Difference): boolean {

@@ -10,7 +10,7 @@ import { parseReleaseName } from '../../etcd/release.ts';
 import { listConnected, listConsumerHosts, listConsumerKinds } from '../../profile/consumers.ts';
 import { copyFields, type Difference, listDifferences, withoutOverlapping } from '../../profile/differences.ts';
 import { ownFields, RELEASE_FIELDS } from '../../profile/owned-fields.ts';
-import { parseProfile } from '../../profile/parse.ts';
+import { parseApplied } from '../../profile/parse.ts';
 import type { Profile } from '../../profile/schema.ts';
 import type { SeenRecord } from './record.ts';
 
@@ -102,7 +102,7 @@ function tryTakeFields(target: Profile, source: Profile, fields: readonly Differ
   // The source's flags are spread first only to set the order. Those that `file` lacks are dropped again.
   const flags = Object.entries({ ...source.etcd.extraArgs, ...file.etcd.extraArgs });
   const extraArgs = Object.fromEntries(flags.filter(([flag]) => Object.hasOwn(file.etcd.extraArgs, flag)));
-  const parsed = parseProfile({ ...file, hosts, etcd: { ...file.etcd, extraArgs } });
+  const parsed = parseApplied({ ...file, hosts, etcd: { ...file.etcd, extraArgs } });
   return parsed.ok ? parsed.profile : undefined;
 }
 

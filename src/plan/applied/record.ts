@@ -9,7 +9,7 @@ import { parseJson } from '../../base/objects.ts';
 import { isPlainPath } from '../../etcd/data-disk.ts';
 import { CONFIGURATIONS } from '../../etcd/render.ts';
 import { CLIENT_NAME } from '../../profile/names.ts';
-import { parseProfile } from '../../profile/parse.ts';
+import { parseApplied } from '../../profile/parse.ts';
 import type { Profile } from '../../profile/schema.ts';
 import { WAITING_MANIFEST } from '../../runtimes/static-pod/layout.ts';
 import { ROTATION_PHASES } from '../controller-state.ts';
@@ -27,7 +27,7 @@ export const MAX_SERIAL = 1_000_000_000;
 export const MAX_CLIENTS = 500;
 
 const profileField = z.unknown().transform((file, context): Profile => {
-  const parsed = parseProfile(file);
+  const parsed = parseApplied(file);
   if (parsed.ok) return parsed.profile;
   context.addIssue('profile');
   return z.NEVER;

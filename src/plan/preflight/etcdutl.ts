@@ -33,15 +33,15 @@ function lacksEtcdutl({ runtime, archive, version, needsPackage, facts }: HostVi
 }
 
 /**
- * Reports a missing etcdutl before a restore, or if the profile schedules backups (`snapshots`). Otherwise the run
- * would fail late, after it has changed the hosts.
+ * Reports a missing etcdutl before a restore, which would otherwise fail after it has changed the hosts. A cluster
+ * works without backups, so these only get a warning.
  */
-export const checkRestoreTools: Check = ({ input, state, hosts }) => {
+export const checkRestoreTools: Check = ({ input, hosts }) => {
   const isRestoreRun = isRestore(input);
   const hostsWithoutEtcdutl = input.profile.snapshots || isRestoreRun ? hosts.filter(lacksEtcdutl) : [];
   const [first] = hostsWithoutEtcdutl;
   if (first === undefined) return [];
-  return (state === 'new' || isRestoreRun ? stop : warn)(ETCDUTL_MISSING, hostsWithoutEtcdutl, {
+  return (isRestoreRun ? stop : warn)(ETCDUTL_MISSING, hostsWithoutEtcdutl, {
     what: isRestoreRun
       ? t`Snapshots cannot be restored on ${formatList(hostsWithoutEtcdutl)}: etcdutl is missing.`
       : t`${formatList(hostsWithoutEtcdutl)} would be unable to take snapshots: etcdutl is missing.`,

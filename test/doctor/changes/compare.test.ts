@@ -37,6 +37,15 @@ const files = (changes: HealthyHost['files']) => ({ files: { ...HOST.files, ...c
 
 it.each<[what: string, now: Partial<HealthyHost>, expected: string[], present?: Partial<PresentHost>]>([
   ['nothing', {}, []],
+  [
+    'only the files of timers',
+    {
+      ...files({ '/etc/etcd-wizard/snapshots/last': FILE, '/etc/etcd-wizard/notify/last': FILE }),
+      unitFiles: [...HOST.unitFiles, '/etc/systemd/system/etcd-wizard-snapshot.timer'],
+    },
+    [],
+    { changedAt: () => AT + MINUTE },
+  ],
   ['a file’s content', files({ '/a': { ...FILE, sum: 'bb' } }), ['pi1 | /a was modified | replayed']],
   [
     'a file’s content, by a clock that is 7 ms ahead',

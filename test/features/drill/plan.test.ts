@@ -98,9 +98,5 @@ it.each<[string, () => Plan, string]>([
     () => plan(changed(healthyWorld(), unplug('pi3'))),
     'STOP: pi3 could not be reached.',
   ],
-  [
-    'advises daily snapshots',
-    () => plan(healthyWorld()),
-    'No backups are scheduled, so the drill tests a snapshot of the current data.',
-  ],
+  ['tests a new snapshot without backups', () => plan(healthyWorld()), 'restore a snapshot of the current data'],
 ])('the plan %s', (_, make, text) => expect(readPlan(make())).toContain(text));

@@ -13,7 +13,7 @@ describe('the next steps after the first run', () => {
     expect(nextSteps({ consumers: ['etcdctl'] })).toEqual([
       '',
       '  etcd-wizard shell homelab  # shell with etcdctl',
-      '  etcd-wizard snapshot schedule homelab  # daily backups',
+      '  etcd-wizard snapshot list homelab  # list the backups',
       COPY,
     ]);
   });
@@ -28,10 +28,8 @@ describe('the next steps after the first run', () => {
       expect(handoffs[index]).toContain(`  etcd-wizard handoff ${kind} homelab `);
   });
 
-  it('do not propose daily snapshots that are there already', () => {
-    const steps = nextSteps({ snapshots: { every: '1d' } }).join('\n');
-    expect(steps).toContain('snapshot list');
-    expect(steps).not.toContain('snapshot schedule');
+  it('say nothing of backups that the user has turned off', () => {
+    expect(nextSteps({ snapshots: false }).join('\n')).not.toMatch(/snapshot (?:list|schedule)/);
   });
 
   it('can be read by a shell as whole lines, also for a profile path with blanks', async () => {

@@ -57,7 +57,7 @@ it.each([
   ['--keep 3', SAVED, 'snapshots: {"every":"12h","keep":3,"copies":{"to":"/mnt/usb","keep":5}}'],
   ['--keep-copies 8', SAVED, '"copies":{"to":"/mnt/usb","keep":8}'],
   ['--copy-to none', SAVED, 'snapshots: {"every":"12h","keep":9}'],
-  ['--off', SAVED, 'Remove "snapshots" from the file'],
+  ['--off', SAVED, 'snapshots: false'],
 ])('names the line for a file of the user’s own with %s', (options, more, line) =>
   home.expectAdvice(`snapshot schedule ./lab.yaml ${options}`, more, line),
 );

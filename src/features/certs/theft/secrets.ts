@@ -7,6 +7,7 @@ import { t } from '../../../base/language.ts';
 import { hasParentCa, signsAfterLogin } from '../../../profile/authority.ts';
 import { listConsumerKinds } from '../../../profile/consumers.ts';
 import type { Profile } from '../../../profile/schema.ts';
+import { getSchedule } from '../../../profile/snapshots-schema.ts';
 import { formatKitCommand } from '../../../state/last-pack.ts';
 
 /** What was stolen: a computer that runs etcd-wizard, one of the cluster's hosts, or a recovery kit. */
@@ -25,7 +26,7 @@ export function listSecrets(
     stolen !== 'kit' && t`the SSH and sudo passwords of the hosts`,
     stolen === 'computer' && t`its SSH key on other machines, such as a jump host`,
     notify && t`the password, token or webhook URL for alerts`,
-    snapshots?.copies && t`the password and login for off-site copies, which also open future copies`,
+    getSchedule({ snapshots })?.copies && t`the password and login for off-site copies, which also open future copies`,
     stolen !== 'kit' &&
       hasKubeadm &&
       t`Kubernetes’ CA and service account keys in /etc/kubernetes/pki, if the thief could read a control plane host`,

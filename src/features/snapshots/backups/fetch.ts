@@ -2,6 +2,7 @@
  * Turns a name from `snapshot list` into a file on this computer, downloading it from a host or the off-site copies if
  * necessary.
  */
+
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { asWizardError, WizardError } from '../../../base/errors.ts';
@@ -10,6 +11,7 @@ import { quoteAll } from '../../../base/quote.ts';
 import { parseSnapshotName } from '../../../etcd/snapshot-file.ts';
 import type { CommandIo } from '../../../frontends/io.ts';
 import type { ProfileHost } from '../../../profile/schema.ts';
+import { getSchedule } from '../../../profile/snapshots-schema.ts';
 import { buildConnectOptions, withTransports } from '../../../runner/connect-options.ts';
 import { type BackupRequest, downloadCopy } from '../copies/read.ts';
 import { listLocalBackups } from './find.ts';
@@ -76,7 +78,7 @@ function listSources(io: CommandIo, name: string, request: FetchRequest): (() =>
   const hasTakenSnapshot = (host: ProfileHost) => parseSnapshotName(name)?.cluster === `${profile.name}-${host.name}`;
   return [
     ...hosts.filter(hasTakenSnapshot).map(fromHost),
-    ...(profile.snapshots?.copies ? [fromCopies] : []),
+    ...(getSchedule(profile)?.copies ? [fromCopies] : []),
     // Hosts may share a network disk, or have the disk of a former member.
     ...hosts.filter((host) => !hasTakenSnapshot(host)).map(fromHost),
   ];

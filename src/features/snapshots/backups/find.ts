@@ -1,4 +1,5 @@
 /** Finds every backup of a cluster: on its hosts, off-site and on this computer. */
+
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { asWizardError, WizardError } from '../../../base/errors.ts';
@@ -7,6 +8,7 @@ import { withTimeout } from '../../../base/parallel.ts';
 import { parseSnapshotName } from '../../../etcd/snapshot-file.ts';
 import type { CommandIo } from '../../../frontends/io.ts';
 import type { Profile } from '../../../profile/schema.ts';
+import { getSchedule } from '../../../profile/snapshots-schema.ts';
 import { buildConnectOptions, withTransports } from '../../../runner/connect-options.ts';
 import { listKitFolders } from '../../../state/kits.ts';
 import { getUpgradeFolder } from '../../upgrade/run.ts';
@@ -58,7 +60,8 @@ export function findBackups(io: CommandIo, request: BackupRequest, copiesMs?: nu
   const { profile, questions, options } = request;
   const search = async (connections: NonNullable<BackupRequest['opened']>) => {
     const hosts = await Promise.all([...connections].map((each) => listOnHost(each, profile, io.signal)));
-    const copies = profile.snapshots?.copies && (await findCopies(io, { ...request, opened: connections }, copiesMs));
+    const copies =
+      getSchedule(profile)?.copies && (await findCopies(io, { ...request, opened: connections }, copiesMs));
     const backups = mergeBackups([
       ...hosts.flatMap(({ host, files }) => files.map((file) => ({ ...file, hosts: [host] }))),
       ...(copies?.names ?? []).map((name): Sighting => ({ name, isOffSite: true })),

@@ -7,7 +7,7 @@ import { SNAPSHOTS } from '../../../etcd/host-timers.ts';
 import { parseSnapshotName } from '../../../etcd/snapshot-file.ts';
 import type { ExecOptions, Transport } from '../../../hosts/transport.ts';
 import type { Profile } from '../../../profile/schema.ts';
-import { getSnapshotFolder, snapshots } from '../../../profile/snapshots-schema.ts';
+import { DEFAULT_SCHEDULE, getSnapshotFolder } from '../../../profile/snapshots-schema.ts';
 import { readTimerResult } from '../../../runner/check-timers.ts';
 import { download } from '../file/download.ts';
 import { findSnapshotFailure, type HostSnapshot, readHostSnapshot } from '../schedule/failure.ts';
@@ -31,7 +31,7 @@ export interface HostBackups {
 }
 
 /** Turning backups off keeps the snapshots, so the default directory is searched then. */
-const getSettings = (profile: Profile) => profile.snapshots ?? snapshots.parse({});
+const getSettings = (profile: Profile) => profile.snapshots || DEFAULT_SCHEDULE;
 
 /**
  * Runs host-backups.sh.
@@ -55,7 +55,7 @@ async function runScript(transport: Transport, profile: Profile, name: string, o
 
 /** Avoids asking for the sudo password of a host that has never taken a backup. */
 async function mayHaveBackups(transport: Transport, profile: Profile, signal: AbortSignal): Promise<boolean> {
-  if (profile.snapshots !== undefined) return true;
+  if (profile.snapshots) return true;
   const args = [getSettings(profile).directory];
   return (await transport.exec('test -d "$1"', { args, signal, label: t`read the backups` })).code === 0;
 }
@@ -71,7 +71,7 @@ export async function listOnHost(
     if (transport instanceof WizardError) throw transport;
     if (!(await mayHaveBackups(transport, profile, signal))) return { host, files: [] };
     const result = await readTimerResult(transport, SNAPSHOTS);
-    const problem = profile.snapshots && findSnapshotFailure(result, profile.snapshots, Date.now());
+    const problem = profile.snapshots ? findSnapshotFailure(result, profile.snapshots, Date.now()) : undefined;
     timerReport = { newest: readHostSnapshot(result), problem };
     const output = (await runScript(transport, profile, '', { signal })) ?? '';
     // Each line is `SIZE ./NAME`.

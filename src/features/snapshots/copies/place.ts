@@ -5,6 +5,7 @@ import { t } from '../../../base/language.ts';
 import { resolveTarget } from '../../../hosts/ssh-target.ts';
 import { parseCopyPlace } from '../../../profile/copies-schema.ts';
 import type { Profile } from '../../../profile/schema.ts';
+import { getSchedule } from '../../../profile/snapshots-schema.ts';
 
 /** The two ways to write an SSH destination. Both capture the user, the host, the port and the folder. */
 const SSH_FORMS = [
@@ -48,8 +49,9 @@ export async function resolveCopyPlace(
  * SFTP opens all files of an account, `authorized_keys` included, so an intruder on one host could take the account over.
  * @throws WizardError `usage` for root, and for the accounts with which the user administers the hosts
  */
-export async function checkCopyAccount({ hosts, snapshots }: Profile, environment: NodeJS.ProcessEnv): Promise<void> {
-  const destination = parseCopyPlace(snapshots?.copies?.to ?? '');
+export async function checkCopyAccount(profile: Profile, environment: NodeJS.ProcessEnv): Promise<void> {
+  const { hosts } = profile;
+  const destination = parseCopyPlace(getSchedule(profile)?.copies?.to ?? '');
   if (destination?.kind !== 'ssh') return;
   const { user, host, folder } = destination;
   const logins = await Promise.all(

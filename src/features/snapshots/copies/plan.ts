@@ -2,6 +2,7 @@
  * The part of the backup job's plan that concerns off-site copies: which secrets a host needs, whether it is set up, and whether
  * copying works. Pure.
  */
+
 import { posix } from 'node:path';
 import { t } from '../../../base/language.ts';
 import { sha256 } from '../../../base/sha256.ts';
@@ -10,6 +11,7 @@ import { warn } from '../../../plan/finding.ts';
 import type { Check } from '../../../plan/preflight/check.ts';
 import type { ClusterView, HostView } from '../../../plan/view.ts';
 import { parseCopyPlace } from '../../../profile/copies-schema.ts';
+import { getSchedule } from '../../../profile/snapshots-schema.ts';
 import { findCopyFailure, readCopyResult } from './failure.ts';
 
 /** The script on the hosts that takes a snapshot and then copies the newest one. */
@@ -37,7 +39,7 @@ export const knowsCopySecrets = (
 /** @returns a sentence that says why the host has to be set up for copies; undefined if it is set up, or cannot be */
 export function explainMissingCopies({ input }: ClusterView, { facts }: Pick<HostView, 'facts'>): string | undefined {
   const { profile, copySecrets } = input;
-  if (!profile.snapshots?.copies || !knowsCopySecrets(copySecrets, input.facts)) return undefined;
+  if (!getSchedule(profile)?.copies || !knowsCopySecrets(copySecrets, input.facts)) return undefined;
   const result = readCopyResult(facts.files[COPIES.result]?.content);
   if (result?.state === 'unready') return t`The last attempt failed. ${result.text}`;
   // `copySecrets` has the SHA-256 of this computer's secrets, by path on the hosts. If this computer has none, it is
@@ -53,7 +55,7 @@ export function explainMissingCopies({ input }: ClusterView, { facts }: Pick<Hos
 
 /** Reports missing secrets and failed copies. These are only warnings, because the cluster works. */
 export const checkHostCopies: Check = ({ input, hosts, profileArg }) => {
-  const { snapshots } = input.profile;
+  const snapshots = getSchedule(input.profile);
   if (!snapshots?.copies) return [];
   const { to } = snapshots.copies;
   if (!knowsCopySecrets(input.copySecrets, input.facts))

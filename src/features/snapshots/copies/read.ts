@@ -2,6 +2,7 @@
  * Lists and downloads the off-site copies of snapshots. It uses restic on this computer if possible, which also works once all
  * hosts are gone. Otherwise it runs restic on one of the hosts.
  */
+
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { asWizardError, WizardError } from '../../../base/errors.ts';
@@ -14,6 +15,7 @@ import { createLocalTransport } from '../../../hosts/local.ts';
 import type { ConnectQuestions, ExecOptions, Transport } from '../../../hosts/transport.ts';
 import { describeSshLogin, getRepository, parseCopyPlace } from '../../../profile/copies-schema.ts';
 import type { Profile } from '../../../profile/schema.ts';
+import { getSchedule } from '../../../profile/snapshots-schema.ts';
 import { type AccessOptions, buildConnectOptions, withTransports } from '../../../runner/connect-options.ts';
 import { ClusterState } from '../../../state/cluster.ts';
 import { download } from '../file/download.ts';
@@ -68,7 +70,7 @@ async function readCopies<T>(
 ): Promise<T> {
   const to =
     options.from === undefined
-      ? profile.snapshots?.copies?.to
+      ? getSchedule(profile)?.copies?.to
       : (await resolveCopyPlace(options.from, io.environment)).to;
   const destination = parseCopyPlace(to ?? '');
   if (to === undefined || destination === undefined)

@@ -2,10 +2,11 @@
  * Sets up the scheduled backup job on the hosts: installs its files and secrets, and runs the first snapshot and the first
  * off-site copy. plan.ts decides which hosts need that.
  */
+
 import { posix } from 'node:path';
 import { WizardError } from '../../../base/errors.ts';
 import { t } from '../../../base/language.ts';
-import { findOnHosts, ROOT, setUpTimer } from '../../../engine/apply/host-timers.ts';
+import { findOnHosts, listSetupScripts, ROOT, setUpTimer } from '../../../engine/apply/host-timers.ts';
 import { runScript } from '../../../engine/apply/run-script.ts';
 import type { ApplyContext, HostJob } from '../../../engine/options.ts';
 import type { CopySecrets } from '../../../etcd/host-timers.ts';
@@ -13,6 +14,7 @@ import { COPIES, SNAPSHOTS } from '../../../etcd/host-timers.ts';
 import { readCopySecrets } from '../../../hosts/copy-secrets.ts';
 import type { RemoteFile } from '../../../hosts/transport.ts';
 import type { ActionOf } from '../../../plan/types.ts';
+import { getSchedule } from '../../../profile/snapshots-schema.ts';
 import { readCopyResult } from '../copies/failure.ts';
 import { COPY_FILE, hashCopySecrets, pickCopySecrets } from '../copies/plan.ts';
 import { SNAPSHOT_PLAN } from './plan.ts';
@@ -26,8 +28,8 @@ declare module '../../../engine/options.ts' {
 
 export const snapshotJob: HostJob = {
   ...SNAPSHOT_PLAN,
-  async loadSecrets({ snapshots }, state, given) {
-    const copies = snapshots?.copies;
+  async loadSecrets(profile, state, given) {
+    const copies = getSchedule(profile)?.copies;
     const secrets = copies && (given.copySecrets ?? (await state.copies.read()));
     return { copySecrets: secrets && pickCopySecrets(copies.to, secrets) };
   },
@@ -43,6 +45,14 @@ export const snapshotJob: HostJob = {
     ...(copySecrets && { copySecrets: hashCopySecrets(copySecrets) }),
   }),
   steps: { 'host-snapshots': setUpHostSnapshots },
+  listScripts: (action) => (action.kind === 'host-snapshots' ? listSetupScripts(SNAPSHOTS, action, FIRST_RUN) : []),
+};
+
+const FIRST_RUN = {
+  script: 'save.sh first',
+  // save.sh reports its own failures. Any other is the init system's, and `health` has to find it in the same place.
+  afterFailure: `grep -qs '^unready ' "$1"/last ||
+  printf 'unready %s Its timer cannot be started: journalctl -u ${SNAPSHOTS.unit}\\n' "$(date +%s)" >"$1"/last`,
 };
 
 /** Installs the job and runs it once. A small database is saved and copied at once; a large one waits for the timer. */
@@ -53,10 +63,10 @@ export async function setUpHostSnapshots(context: ApplyContext, action: ActionOf
     folderMode: 0o755,
     ...(hasCopies && { secretFolder: COPIES.folder }),
     secrets: hasCopies ? await listCopyFiles(context, host) : [],
-    script: 'save.sh first',
+    ...FIRST_RUN,
     step: t`set up scheduled backups`,
     what: t`it cannot back up its member automatically`,
-    next: t`The cluster is up. Fix the cause and run the same command again, or remove "snapshots" from the profile.`,
+    next: t`The cluster is up. Fix the cause and run the same command again.`,
   });
   if (hasCopies) await runSerially(context, () => beginCopies(context, host));
 }
@@ -87,7 +97,7 @@ async function listCopyFiles(context: ApplyContext, host: string): Promise<Remot
 /** Starts the off-site copies on one host. @throws WizardError also if the destination is a disk that no host has mounted */
 async function beginCopies(context: ApplyContext, host: string): Promise<void> {
   const { transports, signal, profile } = context;
-  const to = profile.snapshots?.copies?.to;
+  const to = getSchedule(profile)?.copies?.to;
   await runScript(context, host, `"$1"/copy.sh begin`, {
     args: [SNAPSHOTS.folder],
     timeoutMs: 10 * 60_000,

@@ -17,7 +17,7 @@ import { explainUpdate, isSetUp, readLastResult } from '../../../plan/timer-resu
 import type { Action } from '../../../plan/types.ts';
 import type { ClusterView, HostView } from '../../../plan/view.ts';
 import { parseCopyPlace } from '../../../profile/copies-schema.ts';
-import { getSnapshotFolder } from '../../../profile/snapshots-schema.ts';
+import { getSchedule, getSnapshotFolder } from '../../../profile/snapshots-schema.ts';
 import {
   COPY_FILE,
   COPY_SECRET_FILES,
@@ -71,19 +71,21 @@ function planRemoval(host: JobHost, why: string, keepsPassword: boolean): Action
 
 /** Sets up or updates the job on one host. That also takes the first snapshot. */
 function planHostSnapshots(cluster: ClusterView, view: HostView): Action[] {
-  const { profile, hostSnapshots, copySecrets } = cluster.input;
+  const { profile, hostSnapshots, copySecrets, allowed } = cluster.input;
   const { name, facts, layout } = view;
   const { snapshots } = profile;
   // An etcd that is embedded in another program, such as k3s, gets no backup job.
   if (layout.kind === 'embedded') return [];
-  if (snapshots === undefined) return planRemoval(view, t`The profile does not enable them.`, true);
+  if (!snapshots) return planRemoval(view, t`The profile turns them off.`, true);
   const wantedFiles = hostSnapshots?.[name];
   const staleFiles = wantedFiles ? listStaleFiles(facts, wantedFiles) : [];
   const lastResult = readLastResult(facts.files[SNAPSHOTS.result]?.content);
   const copiesReason = explainMissingCopies(cluster, view);
   const isUpToDate =
     staleFiles.length === 0 && isSetUp(lastResult) && !isTimerOff(facts, SNAPSHOTS) && copiesReason === undefined;
-  if (wantedFiles === undefined || isUpToDate) return [];
+  // A host that could not take its first snapshot tries again by itself, so a replay has nothing to add.
+  const isRetrying = staleFiles.length === 0 && lastResult?.state === 'unready' && !allowed.requiresBackups;
+  if (wantedFiles === undefined || isUpToDate || isRetrying) return [];
   const copiedTo = knowsCopySecrets(copySecrets, cluster.input.facts) ? snapshots.copies?.to : undefined;
   const period = snapshots.every === '1d' ? t`every day` : t`every ${snapshots.every}`;
   return planAction('host-snapshots', name, {
@@ -102,6 +104,7 @@ function planHostSnapshots(cluster: ClusterView, view: HostView): Action[] {
     files: wantedFiles.files,
     start: wantedFiles.start,
     round: LAST_ROUND,
+    ...(!allowed.requiresBackups && { isOptional: true }),
   });
 }
 
@@ -113,39 +116,43 @@ function explainSetup(
   // `unready`: the job's first run, during its setup, failed.
   if (lastResult?.state === 'unready') return t`The last attempt failed. ${lastResult.text}`;
   if (staleFiles.length > 0 || !isSetUp(lastResult))
-    return explainUpdate(staleFiles, lastResult) ?? t`Enabled in the profile (snapshots).`;
+    return explainUpdate(staleFiles, lastResult) ?? t`Backups are on unless the profile has "snapshots: false".`;
   return copiesReason ?? t`Its timer is stopped or disabled.`;
 }
 
 /** A failed backup is only a warning, because the cluster works. A host without the timer gets no warning: this plan sets it up. */
-const checkHostSnapshots: Check = ({ input: { profile, now }, hosts }) =>
+const checkHostSnapshots: Check = ({ input: { profile, now, allowed }, hosts, profileArg }) =>
   hosts.flatMap(({ name, facts }) => {
     const result = facts.files[SNAPSHOTS.result]?.content;
-    const why =
-      profile.snapshots && isSetUp(readLastResult(result)) && findSnapshotFailure(result, profile.snapshots, now);
+    const lastResult = readLastResult(result);
+    const staysAsItIs = allowed.requiresBackups ? isSetUp(lastResult) : lastResult !== undefined;
+    const why = profile.snapshots && staysAsItIs && findSnapshotFailure(result, profile.snapshots, now);
     if (!why) return [];
     return warn('host-snapshot-failed', [name], {
       what: t`${name} could not back up its member.`,
       why,
-      remedy: [t`The host retries every hour. To retry now, run on that host:`, `sudo ${SAVE_SCRIPT} now`],
+      remedy: isSetUp(lastResult)
+        ? [t`The host retries every hour. To retry now, run on that host:`, `sudo ${SAVE_SCRIPT} now`]
+        : [t`Fix the cause, then try again:`, `etcd-wizard snapshot schedule ${profileArg}`],
     });
   });
 
 export const SNAPSHOT_PLAN: JobPlan = {
   timer: SNAPSHOTS,
   fields: ['snapshots'],
-  isEnabled: ({ snapshots }) => snapshots !== undefined,
-  listFiles: ({ snapshots }) => ({
+  isEnabled: ({ snapshots }) => Boolean(snapshots),
+  listFiles: (profile) => ({
     files: [
       SNAPSHOTS.settings,
       SAVE_SCRIPT,
       SNAPSHOTS.result,
       ...Object.values(SNAPSHOTS.starters),
-      ...(snapshots?.copies ? [COPY_FILE, COPIES.result] : []),
+      ...(getSchedule(profile)?.copies ? [COPY_FILE, COPIES.result] : []),
     ],
-    secrets: snapshots?.copies ? COPY_SECRET_FILES : [],
+    secrets: getSchedule(profile)?.copies ? COPY_SECRET_FILES : [],
   }),
-  listTools({ snapshots }, action) {
+  listTools(profile, action) {
+    const snapshots = getSchedule(profile);
     // A host gets no copy script if the password is missing, and then needs no restic.
     const lacksCopies = action?.kind === 'host-snapshots' && !action.files.some(({ path }) => path === COPY_FILE);
     if (!snapshots?.copies || lacksCopies) return [];

@@ -3,6 +3,7 @@
  * those fields.
  */
 
+import { isDeepStrictEqual } from 'node:util';
 import { WizardError } from '../../../base/errors.ts';
 import { t } from '../../../base/language.ts';
 import { quote, quoteAll } from '../../../base/quote.ts';
@@ -10,7 +11,7 @@ import type { CommandIo } from '../../../frontends/io.ts';
 import type { RunEnd } from '../../../frontends/run-types.ts';
 import { ownFields } from '../../../profile/owned-fields.ts';
 import type { ProfileFile } from '../../../profile/schema.ts';
-import type { SnapshotSettings } from '../../../profile/snapshots-schema.ts';
+import { getSchedule, type SnapshotSettings } from '../../../profile/snapshots-schema.ts';
 import type { LoadedProfile } from '../../../profile/store.ts';
 import { createOwnFileError, parseChangedProfile } from '../../../runner/profile-edit.ts';
 import type { OperationRequest } from '../../../runner/run.ts';
@@ -35,7 +36,7 @@ export async function buildRequest(
   reference: string,
   { copyTo, ...others }: ScheduleOptions,
 ): Promise<OperationRequest> {
-  if (others.keepCopies !== undefined && copyTo === undefined && loaded.file.snapshots?.copies === undefined)
+  if (others.keepCopies !== undefined && copyTo === undefined && getSchedule(loaded.file)?.copies === undefined)
     throw new WizardError('usage', t`--keep-copies requires --copy-to: off-site copies are not set up yet.`);
   // `to` is undefined unless this command sets the destination. `alias` is its SSH host as the user typed it.
   const { to, alias } = copyTo === undefined ? {} : await resolveCopyPlace(copyTo, io.environment);
@@ -43,21 +44,20 @@ export async function buildRequest(
   const apply = (file: ProfileFile) => withSchedule(file, options);
   const file = apply(loaded.file);
   const profile = parseChangedProfile(file, t`These backup settings are not valid.`, toFlag);
-  if (!loaded.stored)
+  // Without a change, the command only sets up the hosts again.
+  if (!loaded.stored && !isDeepStrictEqual(profile.snapshots, loaded.profile.snapshots))
     throw createOwnFileError(loaded, [
-      ...(file.snapshots
-        ? [t`Add this line to the file, then apply the profile:`, `snapshots: ${JSON.stringify(file.snapshots)}`]
-        : [t`Remove "snapshots" from the file, then apply the profile:`]),
+      t`Add this line to the file, then apply the profile:`,
+      `snapshots: ${JSON.stringify(file.snapshots)}`,
       `etcd-wizard replay ${quote(reference)}`,
     ]);
-  if (to !== undefined && to !== loaded.file.snapshots?.copies?.to) await checkCopyAccount(profile, io.environment);
-  const headline = describeSchedule(profile.snapshots, to);
+  if (to !== undefined && to !== getSchedule(loaded.file)?.copies?.to) await checkCopyAccount(profile, io.environment);
+  const headline = describeSchedule(getSchedule(profile), to);
   const resume = formatResume(reference, options);
   const baseOperation = {
     owns: ownFields('snapshots'),
     resume,
-    // The run may do nothing that a plain `replay` may not.
-    allowed: {},
+    allowed: { requiresBackups: true as const },
     headline: () => headline,
     unchangedHeadline: headline,
   };
@@ -66,13 +66,13 @@ export async function buildRequest(
     profile: { ...loaded, profile },
     profileName: reference,
     // The edited profile is saved once the user accepts the plan.
-    edit: { apply, when: 'planned' },
+    ...(loaded.stored && { edit: { apply, when: 'planned' } }),
     // A placeholder, so that the plan shows the setup without asking for the secret.
     ...(options.dryRun && { copySecrets: { password: '' } }),
     // Wraps `converge`, which plans and applies, to get the secrets for off-site copies first and add hints afterwards.
     async around(converge, run) {
-      const { copies } = profile.snapshots ?? {};
-      const areBackupsOn = ({ outcome }: RunEnd) => outcome !== 'declined' && profile.snapshots !== undefined;
+      const { copies } = profile.snapshots || {};
+      const areBackupsOn = ({ outcome }: RunEnd) => outcome !== 'declined' && Boolean(profile.snapshots);
       const listHint = [t`To list the backups:`, `  etcd-wizard snapshot list ${quote(reference)}`];
       const setsDestinationOrSecrets = to !== undefined || options.copyLoginFile || options.copyPasswordFile;
       if (copies === undefined || !setsDestinationOrSecrets) {
@@ -80,7 +80,7 @@ export async function buildRequest(
         return { outcome: end.outcome, summary: [...end.summary, ...(areBackupsOn(end) ? listHint : [])] };
       }
       // If backups were on before, the hosts may already have the secrets for copies (`isKnown`).
-      const hadBackups = loaded.file.snapshots !== undefined;
+      const hadBackups = Boolean(loaded.profile.snapshots);
       const destination = { profile, to: copies.to, alias, isKnown: hadBackups, options };
       return withCopyAccess(io, destination, run, async ({ secrets, file: passwordFile, grant }) => {
         // `grant` gives the hosts access to the destination.
@@ -127,12 +127,11 @@ export function withSchedule(
   file: ProfileFile,
   { every, keep, directory, copyTo, keepCopies, off }: ScheduleOptions,
 ): ProfileFile {
-  const { snapshots: schedule = { every: '1d', keep: 7 }, ...rest } = file;
-  if (off) return rest;
-  const { copies, ...otherSettings } = schedule;
+  if (off) return { ...file, snapshots: false };
+  const { copies, ...otherSettings } = getSchedule(file) ?? { every: '1d', keep: 7 };
   const to = copyTo ?? copies?.to;
   return {
-    ...rest,
+    ...file,
     snapshots: {
       ...otherSettings,
       ...(every !== undefined && { every }),

@@ -10,7 +10,7 @@ import snapshotTemplate from './snapshot-timer.sh';
  * checks the requirements. With `now`, it does not wait until a snapshot is due.
  *
  * It reads shell variables from the file `settings` in its folder. It keeps its last result in `last`, which every user can read:
- * - `STATE SECONDS SENTENCE`, where the state is `ok`, `failed`, or `unready` after a first run that failed
+ * - `STATE SECONDS SENTENCE`, where the state is `ok`, `failed`, or `unready` until a first run has succeeded
  * - `saved SECONDS BYTES PATH`, for the newest good snapshot
  */
 export const SNAPSHOT_SCRIPT = fillScript(snapshotTemplate, {

@@ -10,7 +10,7 @@ import { createSnapshotCheck } from './health.ts';
 /** Asks the hosts over SSH, without prompts. @returns nothing if backups are off */
 export async function readLastBackup(io: CommandIo, name: string): Promise<BackupFact[]> {
   const { profile } = await openProfile(io, name);
-  if (profile.snapshots === undefined) return [];
+  if (!profile.snapshots) return [];
   const tunnels = new SshTunnels(io, profile);
   const check = createSnapshotCheck(profile, profile.snapshots, tunnels);
   // Closing is not awaited: a host that is off would delay the answer until its connection times out.

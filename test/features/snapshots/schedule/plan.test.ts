@@ -87,6 +87,9 @@ key=/etc/etcd/ssl/client-key.pem
     expect(plan(done)).toMatchObject({ actions: [], findings: [] });
     expect(listActions(worldWith(''))).toHaveLength(3);
     const failed = worldWith(`unready ${SECONDS} No cron runs here\n`);
+    expect(plan(failed).actions).toEqual([]);
+    expect(plan(failed).findings.map(({ id }) => id)).toEqual(Array(3).fill('host-snapshot-failed'));
+    failed.input.allowed = { requiresBackups: true };
     expect(listActions(failed)[0]?.why).toBe('The last attempt failed. No cron runs here.');
     expect(plan(failed).findings).toEqual([]);
     if (done.input.profile.snapshots) done.input.profile.snapshots.keep = 3;
@@ -95,7 +98,7 @@ key=/etc/etcd/ssl/client-key.pem
 
   it('end when the profile no longer asks for them, and the files stay', () => {
     const world = worldWith(`ok ${SECONDS} Saved revision 7.\n`);
-    delete world.input.profile.snapshots;
+    world.input.profile.snapshots = false;
     const { actions } = plan(world);
     expect(actions.map(({ id }) => id)).toEqual([2, 3, 1].map((n) => `host-snapshots-end:pi${n}`));
     expect(actions[0]?.why).toContain('Existing snapshots stay in /var/backups/etcd-snapshots/homelab.');
@@ -132,19 +135,19 @@ key=/etc/etcd/ssl/client-key.pem
       return world;
     }
 
-    it('so the plan stops before a cluster is built whose package lacks it', () => {
-      const [missing, ...others] = plan(alpine({})).findings.filter(({ severity }) => severity === 'stop');
-      expect(others).toEqual([]);
-      expect(missing).toMatchObject({ id: 'etcdutl-missing', hosts: ['pi1', 'pi2', 'pi3'] });
+    it('but a cluster whose package lacks it is built anyway', () => {
+      expect(stopsOf(plan(alpine({})))).toBe('');
+      const missing = plan(alpine({})).findings.find(({ id }) => id === 'etcdutl-missing');
+      expect(missing).toMatchObject({ severity: 'warn', hosts: ['pi1', 'pi2', 'pi3'] });
       expect(missing?.remedy.join('\n')).toMatch(/etcd\.install: archive[\s\S]*apk add etcd-utl/);
     });
 
     it.each([
       ['the package is older', alpine({}, '3.5.24-r1')],
       ['its own package is in the lists', alpine({}, '3.7.4-r0', { optional: true })],
-      ['no snapshots are wanted', alpine({ snapshots: undefined })],
+      ['no snapshots are wanted', alpine({ snapshots: false })],
     ])('but not if %s', (_, world) => {
-      expect(stopsOf(plan(world))).toBe('');
+      expect(plan(world).findings.map(({ id }) => id)).not.toContain('etcdutl-missing');
     });
 
     it('and a running cluster is only warned', () => {
@@ -239,7 +242,7 @@ key=/etc/etcd/ssl/client-key.pem
       expect(first?.start[0]).toBe(
         'rm -f /etc/etcd-wizard/snapshots/copies/ssh-key /etc/etcd-wizard/snapshots/copies/s3',
       );
-      delete world.input.profile.snapshots;
+      world.input.profile.snapshots = false;
       expect(plan(world).actions[0]?.commands.join('\n')).toMatch(
         /cp -p \S+\/password \S+\/copies-password[^\n]*\nrm -rf/,
       );

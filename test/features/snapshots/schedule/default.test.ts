@@ -1,0 +1,117 @@
+/** Backups are on unless the profile turns them off. The hosts and their backup script are fakes. */
+import { readFile, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { SNAPSHOTS } from '../../../../src/etcd/host-timers.ts';
+import { RECORD_FILE } from '../../../../src/plan/applied/record.ts';
+import { LAST_APPLIED } from '../../../../src/state/last-applied.ts';
+import { operateInApp } from '../../../support/app.ts';
+import { FakeCluster } from '../../../support/fake-cluster.ts';
+
+const MEMBERS = ['pi1', 'pi2', 'pi3'] as const;
+const PACK = 'pack --passphrase-file passphrase';
+const cluster = new FakeCluster('built');
+const env = { XDG_CONFIG_HOME: join(cluster.path, 'b/config'), XDG_STATE_HOME: join(cluster.path, 'b/state') };
+const first = (line: string, code = 0, ...parts: string[]) => cluster.expectRun(`${line} --yes`, code, parts);
+const second = (line: string, code = 0, ...parts: string[]) => cluster.expectRun(`${line} --yes`, code, parts, { env });
+const listScheduled = () => MEMBERS.filter((name) => cluster.hosts[name].files.has(SNAPSHOTS.settings));
+const forgetSecondsRecord = () => rm(join(env.XDG_STATE_HOME, 'etcd-wizard/lab', LAST_APPLIED), { force: true });
+
+/** @param failing the host that has no room */
+function fakeBackupScripts(failing?: string): void {
+  for (const name of MEMBERS) {
+    const host = cluster.hosts[name];
+    const { answer } = host;
+    host.answer = (request) => {
+      if ([request.script, ...request.args].join(' ').includes(`rm -rf ${SNAPSHOTS.folder}`))
+        for (const path of [SNAPSHOTS.settings, SNAPSHOTS.result]) host.files.delete(path);
+      if (!request.script.includes('save.sh first')) return answer(request);
+      const [state, text] = name === failing ? ['unready', 'No room'] : ['ok', 'Saved'];
+      host.files.set(SNAPSHOTS.result, { text: `${state} ${Math.floor(Date.now() / 1000)} ${text}\n` });
+      cluster.refresh();
+      return { code: state === 'ok' ? 0 : 1, stderr: `${text}\n` };
+    };
+  }
+}
+beforeEach(() => fakeBackupScripts());
+
+// Profile, state and records as 1.7.0 wrote them for a cluster without backups.
+beforeAll(async () => {
+  const omit = (json: string) =>
+    JSON.stringify(JSON.parse(json), (key, each) => (key === 'snapshots' ? undefined : each));
+  await cluster.edit(/^snapshots: false\n/m, '');
+  const seen = join(cluster.state.folder, LAST_APPLIED);
+  await writeFile(seen, omit(await readFile(seen, 'utf8')));
+  for (const { files } of MEMBERS.map((name) => cluster.hosts[name]))
+    files.set(RECORD_FILE, { ...files.get(RECORD_FILE), text: omit(files.get(RECORD_FILE)?.text ?? '') });
+  cluster.refresh();
+  await writeFile(join(cluster.path, 'passphrase'), 'a long passphrase for the pack\n', { mode: 0o600 });
+  await first(`profile export lab ${PACK} --with-state`);
+  await second(`profile import ${PACK}`);
+  await second('plan lab --accept-new-host-keys', 2);
+  await cluster.checkpoint();
+});
+
+describe('a cluster from before the default', () => {
+  it('gets backups with its next replay, and with no other operation', async () => {
+    await first('certs renew lab --all');
+    await first('member remove lab pi3');
+    expect(listScheduled()).toEqual([]);
+    await first('plan lab --json', 2, '"id":"host-snapshots:pi1"', '"field":"snapshots"');
+    await first('replay lab');
+    expect(listScheduled()).toEqual(['pi1', 'pi2']);
+    await first('plan lab');
+  });
+
+  it('gets them from a computer that has seen no record', async () => {
+    await forgetSecondsRecord();
+    await second('replay lab');
+    expect(listScheduled()).toEqual(MEMBERS);
+    await first('plan lab');
+  });
+
+  it('keeps a schedule that another computer chose', async () => {
+    await first('snapshot schedule lab --every 6h');
+    await second('replay lab --json', 1, '"profile-outdated"');
+    await second('profile pull lab');
+    await second('plan lab');
+  });
+});
+
+describe('backups that were turned off', () => {
+  it.each([
+    ['before they began', async () => undefined],
+    ['later', () => first('replay lab')],
+    ['on a computer without a record', forgetSecondsRecord],
+  ])('stay off on both computers: %s', async (_, prepare) => {
+    await prepare();
+    await first('snapshot schedule lab --off');
+    await first('plan lab');
+    await second('replay lab --json', 1, '"profile-outdated"');
+    await second('profile pull lab');
+    await second('plan lab');
+    expect(listScheduled()).toEqual([]);
+  });
+
+  it('stay off after the app did it, until they are turned on again', async () => {
+    await first('replay lab');
+    await operateInApp(cluster, { kind: 'stop-daily' }, { accepts: true });
+    await first('replay lab');
+    expect(listScheduled()).toEqual([]);
+    await first('snapshot schedule lab');
+    expect(listScheduled()).toEqual(MEMBERS);
+  });
+});
+
+it('builds a cluster although a host cannot take backups, and fails only the command that asks for them', async () => {
+  await cluster.wipe();
+  await cluster.edit(/^snapshots: false\n/m, '');
+  fakeBackupScripts('pi2');
+  await first('replay lab --accept-new-host-keys --json', 0, '"kind":"host-snapshots","state":"skipped"');
+  await first('plan lab --json', 0, '"host-snapshot-failed"', '"actions":[]');
+  await first('snapshot schedule lab', 4, 'No room');
+
+  fakeBackupScripts();
+  await first('snapshot schedule ./.config/etcd-wizard/profiles/lab.yaml');
+  expect(cluster.hosts.pi2.files.get(SNAPSHOTS.result)?.text).toMatch(/^ok /);
+});
