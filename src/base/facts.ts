@@ -239,8 +239,13 @@ export interface HostFacts {
   etcdProcesses: EtcdProcess[];
   listeners: Listener[];
   mounts: Mount[];
-  /** If any mounts were asked for: where file systems are mounted now, and where /etc/fstab expects them. */
-  mountPoints?: { mounted: string[]; inFstab: string[] };
+  /**
+   * If any mounts were asked for: where file systems are mounted now, and where /etc/fstab expects them. `units` has
+   * the names of the administrator's mount units, by mount point. `idle` are automount points without a mount.
+   */
+  mountPoints?: { mounted: string[]; inFstab: string[]; units?: Record<string, string>; idle?: string[] };
+  /** Folders with a write-ahead log that one of the `configurations` names, other than the `dataDirs`. */
+  formerWals?: string[];
   /** By path: every requested file that exists. */
   files: Record<string, FileFact>;
   dataDirs: Record<string, DataDirFact>;
@@ -286,6 +291,8 @@ export interface FactQuestions {
   /** Shell patterns of folders to search for private keys. */
   replaced?: string[];
   dataDirs: string[];
+  /** etcd's configuration files, which may name other data folders. */
+  configurations?: string[];
   mounts: string[];
   /** DNS names that the host resolves. */
   names: string[];

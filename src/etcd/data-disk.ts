@@ -85,7 +85,7 @@ export const isBelow = (path: string, mountPoint: string): boolean =>
  * Lists the mount points on which one of the folders belongs, but where nothing is mounted. Plans (plan/disks/) and the
  * doctor (doctor/checks/) use it, so that nothing is written and no member starts below a missing disk.
  * @param folders with their links resolved
- * @param expected mount points that the unit or an earlier run names; those of /etc/fstab always count
+ * @param expected mount points that the unit or an earlier run names; those of /etc/fstab and of mount units always count
  */
 export function listMissingDisks(
   { mountPoints }: Pick<HostFacts, 'mountPoints'>,
@@ -93,9 +93,11 @@ export function listMissingDisks(
   expected: readonly string[],
 ): string[] {
   if (mountPoints === undefined) return [];
-  const { mounted, inFstab } = mountPoints;
+  const { mounted, inFstab, units = {} } = mountPoints;
   // Only the deepest mount point above a folder counts: a cloud image may list an unused /mnt above a mounted /mnt/data.
-  const deepestFirst = [...mounted, ...inFstab, ...expected].sort((one, other) => other.length - one.length);
+  const deepestFirst = [...mounted, ...inFstab, ...Object.keys(units), ...expected].sort(
+    (one, other) => other.length - one.length,
+  );
   const points = folders.flatMap((folder) => deepestFirst.find((mountPoint) => isBelow(folder, mountPoint)) ?? []);
   return unique(points.filter((mountPoint) => mountPoint !== '/' && !mounted.includes(mountPoint)));
 }

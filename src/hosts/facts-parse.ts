@@ -89,6 +89,7 @@ export function parseFacts(records: readonly FactRecord[], context: ParseContext
     listeners: parseListeners(records),
     mounts: parseMounts(records),
     mountPoints: parseMountPoints(records),
+    ...(field('formerwal') !== undefined && { formerWals: listLines(records, 'formerwal') }),
     files: parseFiles(records, context.questions),
     dataDirs: parseDataDirs(records, context.questions),
     services: parseServices(records, context.questions),

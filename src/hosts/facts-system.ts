@@ -74,7 +74,18 @@ export function parseMountPoints(records: readonly FactRecord[]): HostFacts['mou
   const listPoints = (key: string) =>
     records.flatMap((each) => (each.key === key ? posix.resolve('/', decodeOctal(each.fields[0] ?? '')) : []));
   const mounted = listPoints('mounted');
-  return mounted.length > 0 ? { mounted, inFstab: listPoints('fstab') } : undefined;
+  if (mounted.length === 0) return undefined;
+  // A unit's name becomes an argument of systemctl, so it must not look like an option.
+  const units = records.flatMap(({ key, fields: [point = '', name = ''] }) =>
+    key === 'mountunit' && /^\w[\w.:\\-]*$/.test(name) ? [[posix.resolve('/', point), name] as const] : [],
+  );
+  const idle = listPoints('idle');
+  return {
+    mounted,
+    inFstab: listPoints('fstab'),
+    ...(idle.length > 0 && { idle }),
+    ...(units.length > 0 && { units: Object.fromEntries(units) }),
+  };
 }
 
 export function parseMounts(records: readonly FactRecord[]): Mount[] {

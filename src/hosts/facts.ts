@@ -134,7 +134,17 @@ export async function inspectHost(
   return toHostReport(rootReport.records, hostNow);
 }
 
-const PATH_QUESTIONS = ['files', 'secrets', 'paths', 'programs', 'replaced', 'dataDirs', 'mounts', 'manifests'];
+const PATH_QUESTIONS = [
+  'files',
+  'secrets',
+  'paths',
+  'programs',
+  'replaced',
+  'dataDirs',
+  'configurations',
+  'mounts',
+  'manifests',
+];
 
 /**
  * Writes one line `KIND<tab>VALUE` for each value, such as "files<tab>/etc/hosts". A true switch has the value "yes".

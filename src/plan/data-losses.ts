@@ -10,7 +10,7 @@ import { hasKnownMember } from '../etcd/member-id.ts';
 import { formatMemberId, getQuorum } from '../etcd/members.ts';
 import type { SnapshotContent } from '../etcd/snapshot-file.ts';
 import { isRestore } from './allowed.ts';
-import { listGuardedDisks, listMissingFormerDisks } from './disks/missing.ts';
+import { hasFormerWal, listAwaitedDisks, listMissingFormerDisks } from './disks/missing.ts';
 import { type Findings, flattenFindings, note, warn } from './finding.ts';
 import { isPackageDefault } from './foreign-etcd.ts';
 import type { PlanInput } from './input.ts';
@@ -97,10 +97,12 @@ function listDataLeftBehind(view: HostView): (DataFolder | UnreadData)[] {
   const missing = listMissingFormerDisks(view);
   if (missing.length === 0) return [{ host, from }];
   const problem = t`Its disk is not mounted at ${formatList(missing)}.`;
-  // If the member's service waits for the disk, the data can only be on that disk. Otherwise etcd may have written it
-  // to the folder on which the disk should be mounted, so that folder is read.
-  const serviceWaitsForDisk = missing.some((point) => listGuardedDisks(view).includes(point));
-  return [serviceWaitsForDisk ? { host, problem } : { host, from, problemIfEmpty: problem }];
+  // etcd may have written its data to the folder on which the disk should be mounted, so that folder is read.
+  const readVisibleData = { host, from, problemIfEmpty: problem };
+  // A service that waits for the disk has its data there, whatever else is visible.
+  const isAwaited = missing.some((point) => listAwaitedDisks(view).includes(point));
+  if (!isAwaited) return [readVisibleData];
+  return [{ host, problem }, ...(hasFormerWal(view) ? [{ host, from }] : [])];
 }
 
 /** Whether the action moves etcd data aside. The empty member that Debian's package starts does not count. */

@@ -110,6 +110,7 @@ function listQuestions(profile: Profile, layouts: readonly Layout[], jobs: reado
     publicKeys: true,
     ...(profile.etcd.program !== undefined && { programs: [profile.etcd.program] }),
     dataDirs: collect(({ dataDir, walDir }) => [dataDir, walDir, isRealHost ? PACKAGE_DATA_DIR : undefined]),
+    ...(isRealHost && { configurations: collect(({ confFile, waitingFile }) => [confFile, waitingFile]) }),
     mounts: collect((layout) => [
       '/',
       ...listDataFolders(layout),

@@ -93,6 +93,19 @@ class Homelab {
     await writeFile(path, stringify(profile));
   }
 
+  /** Plugs the disk in, and runs the printed comparison. @returns its verdict, and the commands printed after it */
+  async compareData(): Promise<{ isDiskNewer: boolean; next: string[] }> {
+    const [stop, compare, ...next] = (await this.try('replay homelab --yes')).next;
+    await this.follow(stop);
+    await this.ssds[0]?.plugIn();
+    const output = await pasteCommand(this.lab, compare);
+    const revisions = [...output.matchAll(/^\| +[0-9a-f]+ \| +(\d+) \|/gm)].map(([, revision]) => Number(revision));
+    const [visibleTime = '', diskTime = ''] = output.match(/^\d{4}-\d\d-\d\d .*/gm) ?? [];
+    const [visible = 0, onDisk = 0] = revisions;
+    expect([revisions.length, diskTime !== ''], output).toEqual([2, true]);
+    return { isDiskNewer: onDisk === visible ? diskTime > visibleTime : onDisk > visible, next };
+  }
+
   /** What a host has below the mount point, and the file that makes its member wait for the disk. */
   inspect = (index = 0): Promise<string> =>
     this.lab.host(index).sh(`find ${MOUNT_POINT}; cat ${SERVICE_FILES} 2>/dev/null; pgrep -x etcd; true`);
@@ -284,18 +297,25 @@ describe('a member whose wait for the disk is switched off by a drop-in', { time
   }, timeout);
   afterAll(() => home.stop());
 
-  it('is not told to mount the disk over its data, and moves the data by the printed steps', async () => {
+  it('is not told to mount the disk over its data', async () => {
     const doctor = await home.try('doctor homelab');
     expect([doctor.code, doctor.output.includes(MOUNT_POINT)], doctor.output).toEqual([0, true]);
     const plan = await home.try('plan homelab');
     expect(listStops(plan), plan.output).toEqual([]);
     expect(plan.findings.map(({ id }) => id)).toContain('data-under-mount-point');
+  });
+
+  it('keeps that data after a boot that has brought the wait back', async () => {
+    await home.lab.host(0).sh(`systemctl stop etcd && rm ${DROP_INS}/override.conf`);
+    await home.ssds[0]?.unplug();
+    expect((await home.compareData()).isDiskNewer).toBe(false);
 
     await home.setDataDir(ON_CARD);
     const { findings, output } = await home.try('plan homelab');
     const steps = findings.find(({ id }) => id === 'data-dir-changed')?.remedy ?? [];
-    expect(steps, output).not.toEqual([]);
-    for (const command of steps.filter((each) => /^(?:ssh|etcd-wizard) /.test(each))) await home.follow(command);
+    const move = steps.findIndex((each) => each.includes(' cp -a '));
+    expect(move, output).not.toBe(-1);
+    for (const command of steps.slice(move, move + 2)) await home.follow(command);
     await home.write();
     await home.ssds[0]?.comeBack();
     await home.expectAllKeys();
@@ -322,10 +342,43 @@ describe('a member under OpenRC with an old copy of its data below the mount poi
     await waitFor('the end of the wait at boot', hasGivenUp, 60_000);
     await expect(home.lab.host(0).sh('rc-service etcd start')).rejects.toThrow(`${MOUNT_POINT} is not mounted`);
 
-    const [mount, replay] = (await home.try('replay homelab --yes')).next;
-    await home.ssds[0]?.plugIn();
-    await home.follow(mount);
-    await home.follow(replay);
+    const { isDiskNewer, next } = await home.compareData();
+    expect(isDiskNewer).toBe(true);
+    for (const command of next.slice(0, 2)) await home.follow(command);
     await home.expectAllKeys();
+    await home.lab.host(0).sh(`test -d ${MOUNT_POINT}.old-*/etcd/member/wal`);
+  });
+});
+
+describe('backups on a disk that is not mounted', { timeout }, () => {
+  const home = new Homelab({ runtime: 'systemd', members: 1 });
+  const runTimer = () =>
+    home.lab
+      .host(0)
+      .sh(`systemctl start etcd-wizard-snapshot; cat /etc/etcd-wizard/snapshots/last; find ${MOUNT_POINT}`);
+  beforeAll(async () => {
+    await home.start();
+    await home.setDataDir(ON_CARD);
+    await runWizard(home.lab, 'replay homelab --yes');
+  }, timeout);
+  afterAll(() => home.stop());
+
+  it('are scheduled once the printed command has mounted it', async () => {
+    const schedule = `snapshot schedule homelab --directory ${MOUNT_POINT}/backups --yes`;
+    const refused = await home.try(schedule);
+    expect(listStops(refused), refused.output).toEqual(['folder-disk-missing']);
+    await home.follow(refused.next[0]);
+    await runWizard(home.lab, schedule);
+  });
+
+  it('pause without it, block no renewal, and resume on a blank disk', async () => {
+    await home.lab.host(0).sh(`rm -r ${MOUNT_POINT}/backups && umount ${MOUNT_POINT}`);
+    const paused = await runTimer();
+    expect([paused.split(' ')[0], paused.endsWith(`\n${MOUNT_POINT}\n`)], paused).toEqual(['failed', true]);
+    expect((await home.try('health homelab')).output).toContain(`not mounted at ${MOUNT_POINT}`);
+    const renewal = await home.try('certs renew homelab --all --yes');
+    expect(renewal.code, renewal.output).toBe(0);
+    await home.ssds[0]?.mount();
+    expect(await runTimer()).toMatch(/^ok .*\n\/mnt\/ssd\/backups\/homelab\/.*\.db\n$/s);
   });
 });

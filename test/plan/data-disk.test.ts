@@ -123,18 +123,21 @@ describe('a stopped member with files below the mount point, whose unit has the 
     ['kept, because systemd ignores a drop-in without a section', { dropIn: 'ExecStartPre=\n' }, true],
     ['replaced by a loop', { dropIn: replacedBy(`/bin/sh -c 'until mountpoint -q ${POINT}; do sleep 2; done'`) }, true],
     ['replaced by a single check', { dropIn: replacedBy(`/usr/bin/mountpoint "${POINT}/"`) }, true],
-  ])('is told to mount the disk only if a wait is in force: %s', (_title, { prefix, dropIn }, isInForce) => {
-    const world = healthyWorld();
-    const facts = factsOf(world, 'pi2');
-    stopMember(world, 'pi2');
-    facts.mountPoints = { mounted: ['/'], inFstab: [POINT] };
-    const unit = facts.files[UNIT] ?? expect.fail();
-    const wait = renderDiskSettings([POINT]).service.replace('ExecStartPre=+', prefix ?? '$&');
-    unit.content = unit.content?.replace('[Service]\n', (heading) => heading + wait);
-    facts.files[DROP_IN] = { ...unit, path: DROP_IN, content: dropIn ?? '' };
-    for (const service of Object.values(facts.services)) service.fragment = `${UNIT} ${DROP_IN}`;
+  ])(
+    'is told to stop its service before the disk returns only if a wait is in force: %s',
+    (_title, { prefix, dropIn }, isInForce) => {
+      const world = healthyWorld();
+      const facts = factsOf(world, 'pi2');
+      stopMember(world, 'pi2');
+      facts.mountPoints = { mounted: ['/'], inFstab: [POINT] };
+      const unit = facts.files[UNIT] ?? expect.fail();
+      const wait = renderDiskSettings([POINT]).service.replace('ExecStartPre=+', prefix ?? '$&');
+      unit.content = unit.content?.replace('[Service]\n', (heading) => heading + wait);
+      facts.files[DROP_IN] = { ...unit, path: DROP_IN, content: dropIn ?? '' };
+      for (const service of Object.values(facts.services)) service.fragment = `${UNIT} ${DROP_IN}`;
 
-    const finding = planCluster(world.input).findings.find(({ id }) => id === 'disk-missing') ?? expect.fail();
-    expect(finding.remedy?.some((line) => line.includes(`mount ${POINT}`))).toBe(isInForce);
-  });
+      const finding = planCluster(world.input).findings.find(({ id }) => id === 'disk-missing') ?? expect.fail();
+      expect(finding.remedy?.some((line) => line.includes('systemctl stop'))).toBe(isInForce);
+    },
+  );
 });

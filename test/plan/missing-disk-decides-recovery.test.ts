@@ -1,7 +1,10 @@
 /** What a plan makes of the folders below a missing data disk, and which recovery it offers. The hosts are fakes. */
 import { describe, expect, it } from 'vitest';
 import { renderDiskSettings } from '../../src/etcd/data-disk.ts';
+import { RECORD_FILE } from '../../src/plan/applied/record.ts';
+import type { Resolved } from '../../src/plan/controller-state.ts';
 import { checkDataDisks, guardDataDisks, listDiskProblems } from '../../src/plan/disks/guard.ts';
+import { resolveDisks } from '../../src/plan/disks/missing.ts';
 import { stop, warn } from '../../src/plan/finding.ts';
 import { planCluster } from '../../src/plan/plan.ts';
 import type { Action, Plan } from '../../src/plan/types.ts';
@@ -60,13 +63,13 @@ describe('a member whose data and log are below two missing disks', () => {
   it.each<[string, Folder, string | undefined, string]>([
     ['runs on them if both folders have files', 'files', undefined, 'running-data'],
     ['has no data if only the log is there', 'empty', undefined, 'no-data'],
-    ['has an old copy if its unit waits for one of the disks', 'files', '/mnt/wal', 'old-copy'],
-  ])('%s', (_title, dataFolder, guardedDisk, contents) => {
+    ['runs on them although its unit waits for one of the disks', 'files', '/mnt/wal', 'running-data'],
+  ])('%s', (_title, dataFolder, awaitedDisk, contents) => {
     const world = healthyWorld({ etcd: { walDir: '/mnt/wal/etcd' } });
     unmount(world, 'pi2', DISK, '/mnt/wal');
     setFolder(world, 'pi2', '/mnt/wal/etcd', 'data');
     setFolder(world, 'pi2', DATA, dataFolder);
-    if (guardedDisk) waitForDisk(world, guardedDisk);
+    if (awaitedDisk) waitForDisk(world, awaitedDisk);
     expect(listProblems(world)).toEqual([`${DISK},/mnt/wal ${contents}`]);
   });
 });
@@ -82,6 +85,8 @@ describe('the missing disk of a folder that the profile has given up', () => {
     facts.mounts.push({ ...(facts.mounts[0] ?? expect.fail()), path: NEW_DATA, point });
     facts.mountPoints = { mounted: ['/', point], inFstab: [DISK] };
     setFolder(world, 'pi2', NEW_DATA, folder);
+    // The host is asked only about the profile's folders.
+    delete facts.dataDirs[DATA];
     return world;
   }
 
@@ -93,6 +98,13 @@ describe('the missing disk of a folder that the profile has given up', () => {
     const world = moveAway(folder, point);
     waitForDisk(world, DISK);
     expect(listProblems(world)).toEqual(problems);
+  });
+
+  it('is not to be mounted over a log in that folder', () => {
+    const world = moveAway('empty', '/srv');
+    waitForDisk(world, DISK);
+    factsOf(world, 'pi2').formerWals = [DATA];
+    expect(listProblems(world)).toEqual([]);
   });
 
   it('is not needed if the unit never waited for it', () => {
@@ -130,13 +142,53 @@ describe('the advice for a missing disk', () => {
     expect(getRemedy(world, 'pi1').at(-1)).toBe('etcd-wizard member replace homelab pi1');
   });
 
-  it.each<[string, Folder, boolean]>([
-    ['mounts it over an empty folder', 'empty', true],
-    ['does not mount it over the data of a stopped member', 'data', false],
-  ])('%s', (_title, folder, mounts) => {
-    const world = loseDisks('pi1');
-    setFolder(world, 'pi1', DATA, folder);
-    expect(getRemedy(world, 'pi1').join('\n').includes(`mount ${DISK}`)).toBe(mounts);
+  const listHostCommands = (world: World) =>
+    getRemedy(world, 'pi2').flatMap((line) => /^ssh \S+ \S+ '(.*)'$/.exec(line)?.[1]?.replaceAll('sudo ', '') ?? []);
+
+  it('mounts it over an empty folder', () => {
+    expect(listHostCommands(loseDisks('pi2'))).toEqual([`mount ${DISK}`]);
+  });
+
+  it('leaves an automount disk to systemd', () => {
+    const world = loseDisks('pi2');
+    factsOf(world, 'pi2').mountPoints = { mounted: ['/'], inFstab: [DISK], idle: [DISK] };
+    expect(listHostCommands(world)).toEqual([`systemctl start ${DISK}`]);
+  });
+
+  it('starts its mount unit, if it has one', () => {
+    const world = loseDisks('pi2');
+    factsOf(world, 'pi2').mountPoints = { mounted: ['/'], inFstab: [], units: { [DISK]: 'var-lib-etcd.mount' } };
+    expect(listHostCommands(world)).toEqual(['systemctl start var-lib-etcd.mount']);
+    expect(getRemedy(world, 'pi2').join()).not.toContain('/etc/fstab');
+  });
+
+  it.each([
+    ['does not wait for the disk', false],
+    ['waits for the disk', true],
+  ])('compares the revisions, and moves a log aside before it mounts, if the unit %s', (_title, waits) => {
+    const world = loseDisks('pi2');
+    setFolder(world, 'pi2', DATA, 'data');
+    if (waits) waitForDisk(world, DISK);
+    expect(listHostCommands(world)).toEqual([
+      ...(waits ? [expect.stringContaining('systemctl stop')] : []),
+      expect.stringMatching(/^unshare -m .* snapshot status .* show && mount .* && show"$/),
+      expect.stringMatching(new RegExp(`^mv ${DISK} .* && mount ${DISK}$`)),
+    ]);
+  });
+});
+
+describe('the disks that a run records', () => {
+  it.each([
+    ['keep the entry of a host whose disk is missing', 'empty', [DISK]],
+    ['lose the entry once the data has moved off that disk', 'data', undefined],
+  ] as const)('%s', (_title, folder, disks) => {
+    const world = healthyWorld();
+    const { address } = world.input.profile.hosts[1] ?? expect.fail();
+    for (const facts of world.input.facts) delete facts.files[RECORD_FILE];
+    world.input.state.resolved = { ...planCluster(world.input).resolved, disks: { [address]: [DISK] } } as Resolved;
+    unmount(world, 'pi2');
+    setFolder(world, 'pi2', DATA, folder);
+    expect(resolveDisks(buildClusterView(world.input)).disks?.[address]).toEqual(disks);
   });
 });
 
@@ -167,5 +219,28 @@ describe('a plan for a cluster with a missing disk', () => {
   it('promises no further steps and no certificates once it is stopped', () => {
     const plan = guard({ actions: actOn('pi2'), unfinished: true, waiting: { missing: ['pi2/server'], total: 1 } });
     expect([plan.unfinished, plan.waiting]).toEqual([undefined, undefined]);
+  });
+});
+
+describe('a plan that writes to another folder on a missing disk', () => {
+  const keep = () => undefined;
+  const renew = ({ input }: World) => Object.assign(input.allowed, { renews: 'all' });
+  const mount = (world: World) => factsOf(world, 'pi2').mountPoints?.mounted.push('/var/backups');
+
+  it.each<[string, string, Action['kind'], (world: World) => unknown, boolean]>([
+    ['stops before it saves replaced files there', '/var/backups', 'files', keep, true],
+    ['goes on once the disk is mounted', '/var/backups', 'files', mount, false],
+    ['goes on if it replaces no file', '/var/backups', 'restart', keep, false],
+    ['goes on if it is a renewal', '/var/backups', 'files', renew, false],
+    ['goes on while a member is down', '/var/backups', 'files', (world) => stopMember(world, 'pi3'), false],
+    ['stops before it writes settings there', '/etc/etcd', 'files', renew, true],
+    ['stops before it installs etcd there', '/usr/local', 'send-archive', keep, true],
+  ])('%s', (_title, point, kind, change, isStopped) => {
+    const world = healthyWorld();
+    const plan = { ...planCluster(world.input), actions: [{ id: 'test', kind, host: 'pi2' } as Action] };
+    unmount(world, 'pi2', point);
+    change(world);
+    const { findings, actions } = guardDataDisks(buildClusterView(world.input), plan);
+    expect([brief(findings), actions.length]).toEqual(isStopped ? ['stop folder-disk-missing pi2', 0] : ['', 1]);
   });
 });

@@ -63,20 +63,17 @@ describe('members under OpenRC', () => {
   it.each([
     ['as it was written', '', true],
     ['commented out', '# ', false],
-  ])(
-    'are told to mount a missing disk over an old copy only if their wait is in force: %s',
-    (_title, prefix, isTold) => {
-      const world = mixed();
-      const facts = factsOf(world, 'pi3');
-      stopMember(world, 'pi3');
-      facts.mountPoints = { mounted: ['/'], inFstab: ['/var/lib/etcd'] };
-      const script = facts.files['/etc/init.d/etcd'] ?? expect.fail();
-      script.content += renderDiskWait(['/var/lib/etcd']).replace(/^/gm, prefix);
+  ])('are told to stop before a missing disk returns only if their wait is in force: %s', (_title, prefix, isTold) => {
+    const world = mixed();
+    const facts = factsOf(world, 'pi3');
+    stopMember(world, 'pi3');
+    facts.mountPoints = { mounted: ['/'], inFstab: ['/var/lib/etcd'] };
+    const script = facts.files['/etc/init.d/etcd'] ?? expect.fail();
+    script.content += renderDiskWait(['/var/lib/etcd']).replace(/^/gm, prefix);
 
-      const finding = planCluster(world.input).findings.find(({ id }) => id === 'disk-missing') ?? expect.fail();
-      expect(finding.remedy?.some((line) => line.includes('mount /var/lib/etcd'))).toBe(isTold);
-    },
-  );
+    const finding = planCluster(world.input).findings.find(({ id }) => id === 'disk-missing') ?? expect.fail();
+    expect(finding.remedy?.some((line) => /rc-service.* stop/.test(line))).toBe(isTold);
+  });
 
   it('are inspected for the files of both init systems until theirs is known', () => {
     const files = (changes: Record<string, unknown>) => listFactQuestions(profileOf(changes)).get('pi1')?.files ?? [];

@@ -3,13 +3,13 @@
 import { cleanLine } from '../../base/clean.ts';
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
-import { listMissingDisks, readDisks } from '../../etcd/data-disk.ts';
+import { isBelow, listMissingDisks, readDisks } from '../../etcd/data-disk.ts';
 import type { Evidence, MemberEvidence } from '../evidence.ts';
 
 interface MissingDisks {
   /** Mount points at which nothing is mounted. */
   points: string[];
-  /** The member's data was written below these empty mount points, where mounting the disk would hide it. */
+  /** A write-ahead log is visible without the disk. It may be newer than the disk's, which would hide it. */
   isMisplaced: boolean;
   /** The member runs on that data, so it works until the disk is mounted. */
   isInUse: boolean;
@@ -25,18 +25,18 @@ function listAwaitedDisks({ facts, directives }: MemberEvidence): string[] {
 export function findMissingDisks(member: MemberEvidence): MissingDisks | undefined {
   const { facts, dataDir, process } = member;
   if (facts === undefined || dataDir?.realPaths === undefined) return undefined;
-  const awaitedDisks = listAwaitedDisks(member);
-  const points = listMissingDisks(facts, dataDir.realPaths, awaitedDisks);
+  const points = listMissingDisks(facts, dataDir.realPaths, listAwaitedDisks(member));
   if (points.length === 0) return undefined;
-  // A member whose service waits for the disk has never run on files below the mount point: they are an old copy.
-  const isMisplaced = dataDir.hasWal && !points.some((point) => awaitedDisks.includes(point));
+  // A separate WAL folder may be on a disk that is mounted.
+  const isWalCovered = points.some((point) => isBelow(dataDir.realPaths?.at(-1) ?? '', point));
+  const isMisplaced = dataDir.hasWal && (isWalCovered || dataDir.dbBytes !== undefined);
   return { points, isMisplaced, isInUse: isMisplaced && process !== undefined && !dataDir.isNotInUse };
 }
 
 export const describeMisplacedData = (name: string, points: readonly string[]): string =>
   t`The data of ${name} is under ${formatList(points)}, whose disk is not mounted.`;
 
-export const MOVE_MISPLACED_DATA = t`Move the data out first: mounting the disk, as a reboot may do, hides it.`;
+const MOVE_MISPLACED_DATA = t`Move the data out first: mounting the disk, as a reboot may do, hides it.`;
 
 /** @param profileArg the profile as it is named on the command line; absent for a cluster without one */
 export const warnOfMisplacedData = ({ members }: Evidence, profileArg: string | undefined): string[] =>

@@ -31,6 +31,7 @@ note_word() {
 scan_file() {
   ! has_line "$launch_files" "$1" || return 0
   launch_files=$launch_files$NL$1
+  if is_unplugged "$1"; then say missing "$1"; return 0; fi
   ## `hidden` is true if a parent folder without access hides whether the path exists.
   if [ ! -e "$1" ]; then hidden "$1" || say missing "$1"; return 0; fi
   [ -f "$1" ] && [ -r "$1" ] || return 0

@@ -22,7 +22,7 @@ configs() {
 settings() {
   [ $# -gt 0 ] || return 0
   IFS=$NL regular=
-  for file; do [ ! -f "$file" ] || regular=$regular$NL$file; done
+  for file; do is_unplugged "$file" || [ ! -f "$file" ] || regular=$regular$NL$file; done
   ## `naming` lists the files that may name a configuration file, so that only those are searched.
   naming=$(grep -alsE 'config-file|ETCD_CONFIG_FILE|\.ya*ml' -- $regular /dev/null)
   for file; do

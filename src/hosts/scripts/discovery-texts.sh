@@ -14,7 +14,7 @@ count=0
   [ -n "$path" ] || continue
   count=$((count + 1))
   [ $count -le @TEXTS_LIMIT@ ] || break
-  [ -f "$place" ] || continue
+  ! is_unplugged "$place" && [ -f "$place" ] || continue
   if [ ! -r "$place" ]; then say unread "$path" "$inside"; continue; fi
   # A settings file has no private key.
   if grep -qs 'PRIVATE KEY' "$place"; then continue; fi

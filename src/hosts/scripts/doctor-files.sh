@@ -13,6 +13,7 @@
 . ./hidden.sh
 . ./resolve-mount.sh
 . ./as-owner.sh
+. ./automounts.sh
 
 printf '@etcd-wizard-facts\n'
 set -f
@@ -150,13 +151,12 @@ data_folder() {
   [ -n "$inside" ] || { find_folder "$place"; cd /; say realpath "$path" "$found$absent"; }
   up=$place
   while [ ! -d "$up" ] && [ -n "$up" ]; do up=${up%/*}; done
-  ## The last mount point that contains the folder wins. /proc/mounts writes a blank as \040.
-  ## `read` would take single bytes, and a host with containers has hundreds of lines.
+  ## The last mount point that contains the folder wins.
   IFS=$NL
-  for row in $(cat /proc/mounts); do
-    IFS=' '; set -- $row; source=$1 point=$2 type=$3
-    while [ "$point" != "${point#*\\040}" ]; do point="${point%%\\040*} ${point#*\\040}"; done
-    case $place/ in "${point%/}"/*) found=$type device=$source ;; esac
+  for row in $mount_table; do
+    IFS=' '; set -- $row; source=$1 type=$3
+    decode_blanks "$2"
+    case $place/ in "${decoded%/}"/*) found=$type device=$source ;; esac
   done
   IFS=" $TAB$NL"
   disks=$disks${up:-/}$TAB${device-}$NL
@@ -262,7 +262,15 @@ kernel_log() {
 
 ## All questions are read first, so that `examine_all` can handle their files together.
 questions= existing= public=
+read_mounts /proc/mounts
 while IFS=$TAB read -r kind path inside from && [ "$kind" != end ]; do
+  case $kind in public | key | data | writer | nearby | linked | namesake | log)
+    if is_unplugged "$path"; then
+      case $kind in public | key | data) say absent "$path" ;; esac
+      [ "$kind" != data ] || say realpath "$path" "$reached$beyond"
+      continue
+    fi ;;
+  esac
   questions=$questions$NL$kind$TAB$path$TAB$inside$TAB$from
   [ -z "$inside" ] || continue
   case $kind in public | key | data) [ ! -e "$path" ] || existing=$existing$NL$path ;; esac

@@ -73,6 +73,8 @@ if [ -n "$asked_onlyLookups" ]; then
   exit 42
 fi
 
+. ./automounts.sh
+[ -z "$asked_mounts$asked_dataDirs" ] || read_mounts /proc/mounts
 . ./discovery-processes.sh
 . ./open-database.sh
 # --- processes: etcd, and what keeps the clock right
@@ -104,42 +106,7 @@ elif has netstat; then keep_lines 500 "$(netstat -ltnp 2>/dev/null)"; lines nets
 else grep -h ' 0A ' /proc/net/tcp /proc/net/tcp6 2>/dev/null | head -n 500 | prefixed proctcp; fi
 
 # --- file systems: of the nearest ancestor that exists
-. ./find-folder.sh
-IFS=$NL
-set --
-for path in $asked_mounts; do
-  ## Sets `found` to the nearest folder that exists, and `absent` to the rest of the path.
-  find_folder "$path"
-  say mount "$path" "$found" "$absent"
-  set -- "$@" "$found"
-done
-## Only mount points leave the host, since the options may have a password. The last line may lack its line break.
-[ $# -gt 0 ] && [ -r /etc/fstab ] && while IFS=" $TAB" read -r source point rest || [ -n "$point" ]; do
-  case $source:$point in '#'*) continue ;; *:/*) ;; *) continue ;; esac
-  ## A mount point may be a link. Only those on the way to an asked path are followed: a dead network mount would hang.
-  case $asked_mounts$NL in *"$NL${point%/}"[/"$NL"]*) find_folder "$point"; point=$found$absent ;; esac
-  say fstab "$point"
-done </etc/fstab
-cd /
-if [ $# -gt 0 ]; then
-  ## The fields: block size, total blocks, blocks available to users, type of the file system, path.
-  stat -f -c "fs$TAB%S$TAB%b$TAB%a$TAB%T$TAB%n" -- "$@" 2>/dev/null
-. ./sd-cards.sh
-. ./is-read-only.sh
-  # The mount options follow. A failing fsync is the other sign of a read-only disk.
-  complaint=$(sync -- "$@" 2>&1)
-  [ -z "$complaint" ] || for found in "$@"; do ! is_read_only "$found" || say readonly "$found"; done
-  # Not `read`, which takes single bytes: a host with containers has hundreds of lines.
-  mounted=$(cat /proc/mounts)
-  for line in $mounted; do
-    IFS=' '; set -- $line; IFS=$NL
-    source=$1 point=$2 type=$3 access=${4%%,*}
-    case ,$4, in *,emergency_ro,*) access=ro ;; esac
-    ## An automount point is listed as autofs even while its disk is missing.
-    case $type in autofs | proc | sysfs | cgroup* | devpts | mqueue | debugfs | tracefs | securityfs | pstore | bpf | nsfs) continue ;; esac
-    say mounted "$point" "$type" "$source" "$access"
-  done
-fi
+. ./facts-disks.sh
 
 # --- files
 . ./hosts-template.sh
@@ -220,9 +187,8 @@ for path in $asked_dataDirs; do
   for entry in "$path"/* "$path"/.[!.]*; do
     case $entry in */lost+found | */.etcd-wizard.*) ;; *) [ -e "$entry" ] && { empty=no; break; } ;; esac
   done
-  # A log that lies apart from the data is in its folder itself.
-  for entry in "$path"/member/wal/*.wal "$path"/*.wal; do [ -e "$entry" ] && { wal=yes; break; }; done
   set -f
+  ! has_wal "$path" || wal=yes
   say datadir "$path" "$empty" "$wal"
   [ "$wal" = no ] || for pid in $etcd_pids; do
     ! uses_other_database "$pid" "$path" || say otherdatabase "$path" "$pid"
@@ -252,7 +218,8 @@ IFS=' '
 report_program() {
   ## `known_exe` is a running etcd whose version, `known_version`, discovery-processes.sh has already read.
   ## `usual` means the same file as `etcd`, whose version is reported separately.
-  if [ "$1" -ef "$etcd" ]; then say program "$1" usual
+  if is_unplugged "$1"; then say program "$1" missing
+  elif [ "$1" -ef "$etcd" ]; then say program "$1" usual
   elif [ "$1" -ef "$known_exe" ]; then say program "$1" other "$known_version" "$known_exe"
   elif [ ! -e "$1" ]; then hidden "$1" || say program "$1" missing
   elif [ -f "$1" ] && [ -x "$1" ] && [ "$(head -c 2 "$1" 2>/dev/null)" != '#!' ]; then

@@ -8,10 +8,18 @@ import { t } from '../../base/language.ts';
 import { quoteAll } from '../../base/quote.ts';
 import { isBelow } from '../../etcd/data-disk.ts';
 import { getQuorum } from '../../etcd/members.ts';
+import {
+  type CoveredData,
+  canMount,
+  describeDiskRemoval,
+  formatComparison,
+  formatMount,
+  listMoveAsideCommands,
+} from '../../hosts/mount-commands.ts';
 import { formatOnHost, toRootCommands } from '../../hosts/service-commands.ts';
 import { type PreflightFinding, stop, warn } from '../finding.ts';
 import type { ClusterView, HostView } from '../view.ts';
-import { isDataDisk, listGuardedDisks, type MissingDisk } from './missing.ts';
+import { isDataDisk, listAwaitedDisks, type MissingDisk } from './missing.ts';
 
 export const DISK_MISSING = 'disk-missing';
 
@@ -28,10 +36,10 @@ export interface DiskProblem {
    * What lies in those folders while the disk is missing.
    * - `no-data`: nothing that a member could start with.
    * - `data-elsewhere`: nothing yet, because the profile is about to move the data there.
-   * - `old-copy`: data that the service does not start with, because it waits for the disk.
-   * - `stopped-data` and `running-data`: the data that the service starts the member with.
+   * - `running-data`: the data that the member runs on.
+   * - `stopped-data`: data that no member runs on. It may be older or newer than the disk's.
    */
-  contents: 'no-data' | 'data-elsewhere' | 'old-copy' | 'stopped-data' | 'running-data';
+  contents: 'no-data' | 'data-elsewhere' | 'stopped-data' | 'running-data';
 }
 
 export const describeDisk = ({ views, points }: DiskProblem): string =>
@@ -55,17 +63,43 @@ export function describeMissingDisk(
       t`Then run:`,
       cluster.command,
       ...adviseWithoutDisk(cluster, problem, membersWithoutData),
-      ...adviseNotWaitingForDisk(cluster, problem),
     ],
   });
 }
 
-export function adviseMount({ views, points }: DiskProblem): string[] {
-  const mounts = points.map((point) => quoteAll(['mount', point]));
-  const isInFstab = views.every(({ facts }) => points.every((point) => facts.mountPoints?.inFstab.includes(point)));
+const canMountAll = ({ views, points }: Pick<DiskProblem, 'views' | 'points'>): boolean =>
+  views.every(({ facts }) => points.every((point) => canMount(facts, point)));
+
+const formatAsRoot = ({ host, facts }: HostView, commands: readonly string[]): string =>
+  formatOnHost(host, toRootCommands(facts, commands), facts);
+
+const isAwaiting = (view: HostView, points: readonly string[]): boolean =>
+  listAwaitedDisks(view).some((disk) => points.includes(disk));
+
+const listMounts = ({ facts }: HostView, points: readonly string[]): string[] =>
+  points.map((point) => formatMount(facts, point));
+
+export const adviseMount = (problem: Pick<DiskProblem, 'views' | 'points'>): string[] => [
+  canMountAll(problem) ? t`Plug the disk in and mount it:` : t`Plug the disk in, add it to /etc/fstab and mount it:`,
+  ...problem.views.map((view) => formatAsRoot(view, listMounts(view, problem.points))),
+];
+
+/** For data under a mount point that no member runs on: the disk is mounted only if its own data is newer. */
+export function adviseComparison(
+  views: HostView[],
+  points: string[],
+  locate: (view: HostView) => Omit<CoveredData, 'points'>,
+): string[] {
+  // The kubelet mounts no disk.
+  const services = views.filter((view) => !view.runtime.hasAgent && isAwaiting(view, points));
+  const stops = services.map((view) => formatAsRoot(view, view.runtime.listStopCommands(view.layout)));
   return [
-    isInFstab ? t`Plug the disk in and mount it:` : t`Plug the disk in, add it to /etc/fstab and mount it:`,
-    ...views.map(({ host, facts }) => formatOnHost(host, toRootCommands(facts, mounts), facts)),
+    ...(canMountAll({ views, points }) ? [] : [t`Add the disk to /etc/fstab, if you still have it.`]),
+    ...(stops.length > 0 ? [t`Stop etcd, whose service would mount the disk:`, ...stops] : []),
+    t`Plug the disk in, but do not mount it. Compare this data with the disk’s:`,
+    ...views.map((view) => formatAsRoot(view, [formatComparison(view.facts, { ...locate(view), points })])),
+    t`Only if the second has a higher revision, or the same and a later time, move this data aside and mount the disk:`,
+    ...views.map((view) => formatAsRoot(view, [...listMoveAsideCommands(points), ...listMounts(view, points)])),
   ];
 }
 
@@ -93,19 +127,6 @@ function listRecoveryCommands(cluster: ClusterView, views: readonly HostView[], 
   return views.map(({ name }) => `etcd-wizard member replace ${profileArg} ${name}`);
 }
 
-/**
- * The files below the mount point may be a copy that the user made in order to stop using the disk. The unit file then
- * still waits for that disk.
- */
-function adviseNotWaitingForDisk({ profileArg }: ClusterView, { views, contents }: DiskProblem): string[] {
-  const unitFile = views[0]?.layout.unitFile;
-  if (contents !== 'old-copy' || unitFile === undefined) return [];
-  return [
-    t`If you moved the data off that disk, remove the disk from /etc/fstab, delete ${unitFile} and run:`,
-    `etcd-wizard replay ${profileArg}`,
-  ];
-}
-
 /** "etcd.dataDir to a folder outside /mnt/ssd, such as /var/lib/etcd/homelab" */
 function describeNewFolder({ input: { profile } }: ClusterView, { views, points, fields }: DiskProblem): string {
   const hasPerHostSetting = views.some(({ host }) => fields.some((field) => host[field] !== undefined));
@@ -124,24 +145,48 @@ function describeNewFolder({ input: { profile } }: ClusterView, { views, points,
   return t`${advice}, such as ${isOnDisk ? `/srv/etcd/${profile.name}` : defaultFolder}`;
 }
 
-/** For a member whose data was written below the mount point while the disk was not mounted. */
+/** For a member with data below the mount point of a disk that is not mounted. */
 export function describeMisplacedData(cluster: ClusterView, problem: DiskProblem): PreflightFinding {
-  const { views, points, contents } = problem;
+  const { views, points, fields, contents } = problem;
   // An operation that gives these hosts new data can simply be repeated with the new folder. Otherwise `plan` shows how
   // to move the data.
   const getsNewData = views.some(({ newcomer }) => newcomer);
+  const newFolder = describeNewFolder(cluster, problem);
+  const locate = ({ layout: { dataDir, walDir } }: HostView) => ({
+    dataDir: fields.includes('dataDir') ? dataDir : undefined,
+    walDir: walDir ?? `${dataDir}/member/wal`,
+  });
+  const awaitingViews = views.filter((view) => isAwaiting(view, points));
   const text = {
     what: t`The data of ${formatList(views)} is under ${formatList(points)}, whose disk is not mounted.`,
     why: t`Mounting the disk, as a reboot may do, hides this data. etcd would then start with whatever is on the disk.`,
     remedy: [
-      t`Do not mount it yet. Set ${describeNewFolder(cluster, problem)}, then follow the plan:`,
+      ...(contents === 'running-data'
+        ? [t`Do not mount it yet. Set ${newFolder}, then follow the plan:`]
+        : [
+            ...adviseComparison(views, points, locate),
+            cluster.command,
+            t`Otherwise set ${newFolder}, then follow the plan:`,
+          ]),
       `etcd-wizard profile edit ${cluster.profileArg}`,
       getsNewData ? cluster.command : `etcd-wizard plan ${cluster.profileArg}`,
-      t`If that disk will not be used again, remove it from /etc/fstab instead.`,
+      adviseRetiringDisk(problem, awaitingViews[0]),
     ],
   };
-  if (contents === 'running-data') return warn('data-under-mount-point', views, { ...text, isLoss: true });
-  return stop(DISK_MISSING, views, text);
+  // A member whose service waits for the disk would not come back from a restart.
+  const canRestart = contents === 'running-data' && awaitingViews.length === 0;
+  return canRestart
+    ? warn('data-under-mount-point', views, { ...text, isLoss: true })
+    : stop(DISK_MISSING, views, text);
+}
+
+/** @param awaiting a host whose service waits for the disk. A replay writes its deleted unit anew, without that wait. */
+function adviseRetiringDisk({ views: [view], points }: DiskProblem, awaiting: HostView | undefined): string {
+  const removal = describeDiskRemoval(view?.facts ?? {}, points);
+  const unitFile = awaiting?.layout.unitFile;
+  return unitFile === undefined
+    ? t`If that disk will not be used again, ${removal} instead.`
+    : t`If that disk will not be used again, ${removal} instead, delete ${unitFile} and replay.`;
 }
 
 /** For an uninstall, which cannot remove the data on a disk that is not mounted. */
@@ -157,13 +202,12 @@ export const describeLeftDisk = (problem: DiskProblem): PreflightFinding =>
  */
 export function adviseUnmount({ profileArg }: ClusterView, hostsWithoutData: readonly HostView[]): string[] {
   const commands = hostsWithoutData.flatMap((view) => {
-    const { isOurs: belongsToCluster, disks, host, facts } = view;
-    // A "guarded" disk is one that the member's service waits for.
-    const unguarded = disks.filter(
-      (disk) => belongsToCluster && isDataDisk(disk) && !listGuardedDisks(view).includes(disk),
+    const { isOurs: belongsToCluster, disks } = view;
+    const unawaited = disks.filter(
+      (disk) => belongsToCluster && isDataDisk(disk) && !listAwaitedDisks(view).includes(disk),
     );
-    const unmounts = unguarded.map((disk) => quoteAll(['umount', disk]));
-    return unmounts.length > 0 ? formatOnHost(host, toRootCommands(facts, unmounts), facts) : [];
+    const unmounts = unawaited.map((disk) => quoteAll(['umount', disk]));
+    return unmounts.length > 0 ? formatAsRoot(view, unmounts) : [];
   });
   if (commands.length === 0) return [];
   return [

@@ -13,12 +13,14 @@ import type { ClusterView, HostView } from '../view.ts';
 import { type DiskProblem, describeLeftDisk, describeMisplacedData, describeMissingDisk } from './advice.ts';
 import {
   findMissingDisks,
+  hasFormerWal,
   isDataDisk,
+  listAwaitedDisks,
   listFormerFolders,
-  listGuardedDisks,
   listMissingFormerDisks,
   type MissingDisk,
 } from './missing.ts';
+import { checkWrittenFolders } from './other-folders.ts';
 
 function findProblem(cluster: ClusterView, view: HostView): DiskProblem | undefined {
   const missing = findMissingDisks(cluster, view);
@@ -40,13 +42,10 @@ function classifyContents(view: HostView, missing: readonly MissingDisk[]): Disk
   const hasEmptyFolder = missing.some(({ hasFiles }) => !hasFiles);
   // The data counts even if the operation would replace it: the user may yet decline, and a rescue needs it.
   if (!hasWal(view) || hasEmptyFolder) return 'no-data';
-  // A disk is "guarded" if the member's service waits for it. The service then never starts with the files that are
-  // visible without the disk.
-  const guarded = listGuardedDisks(view);
-  if (missing.some(({ point }) => guarded.includes(point))) return 'old-copy';
-  if (process === undefined) return 'stopped-data';
+  // A service that waits for the disk does not prove that these files are old: its wait may have been switched off.
   // A process whose disk has vanished still runs, but not on the files that are visible.
-  return facts.dataDirs[layout.dataDir]?.notUsedBy?.includes(process.pid) ? 'old-copy' : 'running-data';
+  const runsOnThem = process !== undefined && !facts.dataDirs[layout.dataDir]?.notUsedBy?.includes(process.pid);
+  return runsOnThem ? 'running-data' : 'stopped-data';
 }
 
 const hasWal = ({ facts, layout }: HostView): boolean =>
@@ -56,8 +55,10 @@ const hasWal = ({ facts, layout }: HostView): boolean =>
 function findMissingFormerDisk(view: HostView): DiskProblem | undefined {
   // If the new folder already has data on a mounted disk, the user has probably mounted the same disk at a new place.
   if (!view.isOurs || (hasWal(view) && view.disks.some(isDataDisk))) return undefined;
-  const guarded = listGuardedDisks(view);
-  const points = listMissingFormerDisks(view).filter((point) => guarded.includes(point));
+  // The disk would hide the data that is to be moved.
+  if (hasFormerWal(view)) return undefined;
+  const awaited = listAwaitedDisks(view);
+  const points = listMissingFormerDisks(view).filter((point) => awaited.includes(point));
   // `fields` is empty, because the folders on these disks are no longer those of the profile.
   return points.length > 0 ? { views: [view], points, fields: [], contents: 'no-data' } : undefined;
 }
@@ -103,12 +104,17 @@ export function guardDataDisks(cluster: ClusterView, plan: Plan): Plan {
   const isHarmlessPlan = !changesHosts && !isAlreadyBlocked;
   if (stops.length === 0 || isHarmlessPlan) {
     const warnings = diskFindings.map((finding) => ({ ...finding, severity: 'warn' as const }));
-    return { ...plan, findings: [...plan.findings, ...warnings] };
+    const folderStops = checkWrittenFolders(cluster, plan.actions);
+    const findings = [...folderStops, ...plan.findings, ...warnings];
+    return folderStops.length > 0 ? block(plan, findings) : { ...plan, findings };
   }
   // The other findings about these hosts describe the empty mount point, and would advise to replace the data.
   const blockedHosts = stops.flatMap((finding) => finding.hosts);
   const otherFindings = plan.findings.filter((finding) => !finding.hosts.some((name) => blockedHosts.includes(name)));
-  // A blocked plan has no later steps (`unfinished`), and expects no certificates from an external CA (`waiting`).
-  const { unfinished: _unfinished, waiting: _waiting, ...rest } = plan;
-  return { ...rest, findings: [...diskFindings, ...otherFindings], actions: [] };
+  return block(plan, [...diskFindings, ...otherFindings]);
+}
+
+/** A blocked plan has no later steps (`unfinished`), and expects no certificates from an external CA (`waiting`). */
+function block({ unfinished: _unfinished, waiting: _waiting, ...plan }: Plan, findings: PreflightFinding[]): Plan {
+  return { ...plan, findings, actions: [] };
 }

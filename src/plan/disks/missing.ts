@@ -8,8 +8,8 @@ import type { Resolved } from '../controller-state.ts';
 import type { PlanInput } from '../input.ts';
 import type { ClusterView, HostView } from '../view.ts';
 
-/** The "guarded" disks: those without which the member's present unit, service script or manifest does not start it. */
-export function listGuardedDisks(view: HostView): string[] {
+/** The "awaited" disks: those without which the member's present unit, service script or manifest does not start it. */
+export function listAwaitedDisks(view: HostView): string[] {
   const { facts, layout, runtime } = view;
   // A stopped static pod has its manifest in `waitingFile`, outside the kubelet's folder.
   const file = facts.files[layout.unitFile ?? layout.confFile] ?? facts.files[layout.waitingFile ?? ''];
@@ -47,7 +47,7 @@ export function findMissingDisks({ input }: ClusterView, view: HostView): Missin
     // If the folder has files, a disk that only an earlier run recorded is ignored: the user has moved the data off it.
     const recorded = hasFiles ? [] : listRecordedDisks(input, host.address);
     const realPath = facts.mounts.find(({ path }) => path === folder)?.realPath ?? folder;
-    const points = listMissingDisks(facts, [realPath], [...listGuardedDisks(view), ...recorded]);
+    const points = listMissingDisks(facts, [realPath], [...listAwaitedDisks(view), ...recorded]);
     const field = folder === layout.dataDir ? 'dataDir' : 'walDir';
     return points.map((point) => ({ field, point, hasFiles }));
   });
@@ -59,14 +59,20 @@ export function listFormerFolders({ current, layout }: HostView): string[] {
   return configured.filter((folder) => folder !== layout.dataDir && folder !== layout.walDir);
 }
 
+/** Whether a folder that the profile does not have any more holds a write-ahead log. */
+export const hasFormerWal = (view: HostView): boolean =>
+  listFormerFolders(view).some(
+    (folder) => view.facts.formerWals?.includes(folder) || view.facts.dataDirs[folder]?.hasWal,
+  );
+
 /** The unmounted disks of the folders that the profile does not have any more. */
 export function listMissingFormerDisks(view: HostView): string[] {
   const folders = listFormerFolders(view);
   if (folders.length === 0) return [];
-  // A former folder may be a symlink whose target is unknown. So the guarded disks, which are real mount points, are
+  // A former folder may be a symlink whose target is unknown. So the awaited disks, which are real mount points, are
   // checked as well.
-  const guarded = listGuardedDisks(view);
-  return unique(listMissingDisks(view.facts, [...folders, ...guarded], guarded));
+  const awaited = listAwaitedDisks(view);
+  return unique(listMissingDisks(view.facts, [...folders, ...awaited], awaited));
 }
 
 /** The data disks to record for the next run. A host that is unreachable or lacks a disk keeps its earlier entry. */

@@ -7,6 +7,7 @@ import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { isPlainPath } from '../../etcd/data-disk.ts';
 import { formatOnHost, toRootCommands } from '../../hosts/service-commands.ts';
+import { adviseComparison } from '../disks/advice.ts';
 import { listMissingFormerDisks } from '../disks/missing.ts';
 import type { PreflightFinding } from '../finding.ts';
 import type { HostView } from '../view.ts';
@@ -38,7 +39,11 @@ export function adviseDataMove(view: HostView, profileArg: string): string[] {
   ];
   // Disks that the member's present configuration expects, but that are not mounted.
   const missing = listMissingFormerDisks(view);
+  const walDir = current?.ETCD_WAL_DIR ?? `${from}/member/wal`;
+  // Unless the member runs on the files under the mount point, they may be older than the disk's.
+  const mayBeOld = missing.length > 0 && view.process === undefined;
   return [
+    ...(mayBeOld ? [...adviseComparison([view], missing, () => ({ dataDir: from, walDir })), replay] : []),
     missing.length > 0
       ? t`To move it, leave ${formatList(missing)} unmounted and run both commands. etcd is down in between; the old copy is kept.`
       : t`To move it, mount the new disk through /etc/fstab, then run both commands. etcd is down in between; the old copy is kept.`,

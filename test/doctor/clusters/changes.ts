@@ -65,8 +65,10 @@ export const hasFacts =
     withFacts(pi2, facts);
 
 /** The data directory is below /mnt/ssd. */
-export const onSsd = (mountPoints: { mounted: string[]; inFstab: string[] }, files: object = {}): Break =>
-  all(hasPart('dataDir', { realPaths: ['/mnt/ssd/etcd'] }), hasFacts({ mountPoints, files }));
+export const onSsd = (
+  mountPoints: { mounted: string[]; inFstab: string[]; units?: object },
+  files: object = {},
+): Break => all(hasPart('dataDir', { realPaths: ['/mnt/ssd/etcd'] }), hasFacts({ mountPoints, files }));
 
 const DROP_IN = '/etc/systemd/system/etcd.service.d/10.conf';
 

@@ -28,7 +28,7 @@ export const MACHINE: ClusterCase[] = [
   ['proved disk-missing', 'the disk in /etc/fstab is not mounted', all(WITHOUT_DATA, SSD_MISSING)],
   [
     'proved disk-missing',
-    'the unit waits for a disk, and an old copy lies in its place',
+    'the unit waits for a disk, and a log that may be newer lies in its place',
     all(crashed, onSsd({ mounted: ['/'], inFstab: [] }, WAITING_UNIT), hasUnit(WAIT)),
   ],
   [
@@ -39,6 +39,16 @@ export const MACHINE: ClusterCase[] = [
       onSsd({ mounted: ['/'], inFstab: ['/mnt/ssd'] }, WAITING_UNIT),
       hasUnit(WAIT, 'ExecStartPre=', 'ExecStartPre=/bin/true'),
     ),
+  ],
+  [
+    'proved disk-missing',
+    'the disk has a mount unit',
+    all(WITHOUT_DATA, onSsd({ mounted: ['/'], inFstab: [], units: { '/mnt/ssd': 'mnt-ssd.mount' } }), hasUnit(WAIT)),
+  ],
+  [
+    'proved disk-missing',
+    'only the log is there, on another disk',
+    all(SSD_MISSING, crashesWithDataDir({ exists: false, realPaths: ['/mnt/ssd/etcd', '/srv/wal'] })),
   ],
   ['proved disk-missing', 'a stopped member has its data under the mount point', all(crashed, SSD_MISSING)],
   ['proved disk-full', 'free space but no inodes', crashesWithDataDir({ freeBytes: 5e9, freeFiles: 0 })],

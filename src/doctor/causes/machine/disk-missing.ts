@@ -1,33 +1,48 @@
 /** Cause: the disk that should hold a member's data is not mounted. */
 
+import type { HostFacts } from '../../../base/facts.ts';
 import { formatList } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
-import { describeMisplacedData, findMissingDisks, MOVE_MISPLACED_DATA } from '../../checks/data-disk.ts';
+import { isBelow } from '../../../etcd/data-disk.ts';
+import { canMount, describeDiskRemoval, formatComparison, formatMount } from '../../../hosts/mount-commands.ts';
+import { describeMisplacedData, findMissingDisks } from '../../checks/data-disk.ts';
 import { forEachMember } from '../../checks/helpers.ts';
-import { type Cause, DOWNTIME_EFFECTS } from '../types.ts';
+import type { MemberEvidence } from '../../evidence.ts';
+import { type Cause, DOWNTIME_EFFECTS, type Remedy } from '../types.ts';
+
+/** The files under the mount point may be older or newer than the disk's, so the disk is not simply mounted. */
+function adviseComparison(facts: HostFacts, { dataDir }: MemberEvidence, points: readonly string[]): Remedy {
+  const [dataPath = '', walDir = `${dataPath}/member/wal`] = dataDir?.realPaths ?? [];
+  const isDataCovered = points.some((point) => isBelow(dataPath, point));
+  const comparison = formatComparison(facts, { points, walDir, dataDir: isDataCovered ? dataPath : undefined });
+  return {
+    instructions: [
+      t`Do not mount the disk yet: it would hide this data. Stop etcd, plug the disk in, and compare this data with the disk’s.`,
+      t`Only if the second has a higher revision, or the same and a later time, rename ${formatList(points)}, create it anew, mount the disk and start etcd.`,
+      t`Otherwise move this data out of ${formatList(points)}. If that disk will not be used again, ${describeDiskRemoval(facts, points)} instead.`,
+    ],
+    commands: [({ stop }) => stop, `sudo ${comparison}`],
+  };
+}
 
 const detectMissingDisk = forEachMember((member) => {
   const missing = findMissingDisks(member);
-  if (missing === undefined || missing.isInUse) return undefined;
   const { name, facts } = member;
-  // `points` are the empty mount points. `isMisplaced`: etcd has written data there, onto the system's own disk.
+  if (facts === undefined || missing === undefined || missing.isInUse) return undefined;
   const { points, isMisplaced } = missing;
-  if (isMisplaced)
-    return {
-      text: describeMisplacedData(name, points),
-      instructions: [MOVE_MISPLACED_DATA, t`If that disk will not be used again, remove it from /etc/fstab instead.`],
-    };
+  if (isMisplaced) return { text: describeMisplacedData(name, points), ...adviseComparison(facts, member, points) };
   const [point = ''] = points;
-  const isInFstab = facts?.mountPoints?.inFstab.includes(point);
   return {
     title: t`{host}’s data disk is not mounted at {point}`,
     text: t`On ${name}, nothing is mounted at ${formatList(points)}.`,
     values: { point },
     instructions: [
-      isInFstab ? t`Plug the disk in and mount it.` : t`Plug the disk in, add it to /etc/fstab and mount it.`,
+      canMount(facts, point)
+        ? t`Plug the disk in and mount it.`
+        : t`Plug the disk in, add it to /etc/fstab and mount it.`,
       t`If it is lost, the member needs a new data directory and a copy of the data.`,
     ],
-    commands: ['sudo mount {point}'],
+    commands: points.map((each) => `sudo ${formatMount(facts, each)}`),
   };
 });
 
