@@ -2,7 +2,7 @@
 # shellcheck disable=SC2154 # Variables come from the file `settings`.
 # Written by etcd-wizard. Has save.sh save the data of this host's member, then copies the newest snapshot out of the house, unless another
 # host has done so. To do both at once: sudo @SNAPSHOTS_FOLDER@/copy.sh now
-# Only "copy.sh begin" makes a place for the copies: one that is missing later may be that of a disk that is not mounted.
+# A place for the copies is made only once: one that is missing later may be that of a disk that is not mounted.
 set -u
 umask 077
 LC_ALL=C TZ=UTC0; export LC_ALL TZ
@@ -29,6 +29,8 @@ fi
 . ./open-copies.sh
 . ../../../hosts/scripts/to-number.sh
 . ../../../hosts/scripts/is-read-only.sh
+. ../../../hosts/scripts/block-devices.sh
+. ../schedule/disk-guard.sh
 
 # Another run may be at work.
 ## Descriptor 9 holds the lock. `9>&-` below closes it for restic and its ssh, so that they cannot keep the lock.
@@ -44,7 +46,7 @@ saved=0 file=
 state=$(sed -n 's/^copies: \([a-z]*\) .*/\1/p' copied 2>/dev/null)
 { { read -r _ && read -r _ newest name; } <copied; } 2>/dev/null
 saved=$(to_number "$saved") newest=$(to_number "$newest")
-[ -f "$file" ] || saved=0
+find_disk "$folder" && [ -f "$file" ] || saved=0
 # A copy from the future means that a clock is or was wrong. Waiting for that date would stop all copies until then.
 now=$(date +%s)
 future=$(((now > saved ? now : saved) + 3600))
@@ -71,21 +73,36 @@ report() {
 fail() { if [ "$how$state" = unready ] || [ "$how" = begin ]; then report unready "$1"; else report failed "$1"; fi; exit 1; }
 command -v restic >/dev/null || fail 'restic is not installed there'
 
+# list_storage FOLDER: names for what holds the folder. Partitions, subvolumes and datasets of one disk share a name.
+list_storage() {
+  find_disk "$1" && [ -d "$1" ] || return 1
+  stat -L -c %d -- "$1"
+  case $disk_type in zfs) printf '%s\n' "${disk_source%%/*}" ;; btrfs) printf '%s\n' "$disk_source" ;; esac
+  block_devices "$1" "$disk_source" 2>/dev/null
+}
+# What lies on the system's disk, or on that of the snapshots, is no copy.
+has_own_disk() {
+  storage=$(list_storage "$1") || return 1
+  for taken in $(list_storage /; list_storage "$folder"); do
+    for each in $storage; do [ "$each" != "$taken" ] || return 1; done
+  done
+}
 case $copy_to in
   /*)
-    # A disk may be at one host only. What lies on the disk of the snapshots is no copy.
-    if [ ! -d "$copy_to" ] || [ "$(stat -c %d -- "$copy_to")" = "$(stat -c %d -- "$folder")" ]; then
+    # A disk may be at one host only.
+    if ! has_own_disk "$copy_to"; then
       ## A host that never had the disk reports `absent`. One that has lost it fails.
       case $how$state in
         begin* | absent | nowabsent) report absent "There is no disk of its own at $copy_to"; exit "$status" ;;
       esac
       fail "There is no disk at $copy_to now. Mount it again"
     fi
+    allow_writes "$copy_to"
     ! is_read_only "$copy_to" || fail "The disk at $copy_to is read-only. It may be broken" ;;
 esac
 
 # Asked for a place that is not there yet, restic may try again for minutes.
-[ "$how" != begin ] || copies 120 init >/dev/null 2>"$work/errors" 9>&- || grep -q 'already exists\|already initialized' "$work/errors" ||
+{ [ "$how" != begin ] && [ "$state" != absent ]; } || copies 120 init >/dev/null 2>"$work/errors" 9>&- || grep -q 'already exists\|already initialized' "$work/errors" ||
   fail "$copy_to cannot be used: $(explain $? "$work/errors")"
 copies 120 cat config --no-lock >/dev/null 2>"$work/errors" 9>&- || {
   why=$(explain $? "$work/errors")

@@ -11,7 +11,7 @@ import { COPIES, type CopySecrets, SNAPSHOTS } from '../../../etcd/host-timers.t
 import { listMembers } from '../../../etcd/members.ts';
 import { renderHeader } from '../../../etcd/render.ts';
 import { renderStarter } from '../../../plan/host-timers.ts';
-import { type CopySettings, describeSshLogin, getRepository, parseCopyPlace } from '../../../profile/copies-schema.ts';
+import { type CopySettings, describeSshLogin, getRepository } from '../../../profile/copies-schema.ts';
 import type { Profile } from '../../../profile/schema.ts';
 import { getSnapshotFolder, getSnapshotInterval, type SnapshotSettings } from '../../../profile/snapshots-schema.ts';
 import { getLayout } from '../../../runtimes/index.ts';
@@ -72,8 +72,6 @@ function renderFiles(
     ...certificates.client,
     ...(copies && describeCopies(profile.name, copies)),
   };
-  // If the copies go to a disk on the host, the job must be allowed to write there too.
-  const copyDisk = copies && parseCopyPlace(copies.to)?.kind === 'disk' ? [copies.to] : [];
   const header = renderHeader(profile.name);
   const starter = renderStarter(SNAPSHOTS, {
     header,
@@ -85,7 +83,8 @@ function renderFiles(
     timerDescription: 'Save the data of this host’s etcd member when it is time',
     delayReason: 'The hosts of a cluster do not save theirs in the same moment.',
     limits: {
-      writes: [settings.folder, ...copyDisk],
+      // The scripts open the folders for snapshots and copies themselves, once they have found their disks.
+      writes: [],
       // If an account other than root could replace etcd's programs, the script runs them under a separate account, in a mount
       // namespace. That needs these capabilities.
       capabilities: [

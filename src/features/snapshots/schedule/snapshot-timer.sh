@@ -14,6 +14,7 @@ state=$PWD
 . ./settings
 . ../../../hosts/scripts/enter.sh
 . ../../../hosts/scripts/find-tools.sh
+. ./disk-guard.sh
 ## From find-tools.sh: `find_tools` sets $etcdctl, $restore (reads snapshot files), $as (not empty if they run under another
 ## account) or $missing (the error). `plain` runs them, `give` hands a folder to their account, and `free` prints free kB.
 ## $how: `first` during setup, `now` by hand, empty from the timer. $work: the temporary folder. $unread: why etcd cannot read the
@@ -22,7 +23,9 @@ state=$PWD
 how=${1-} work= unread= saved= bytes= file= said= is_new=
 { { read -r said _ && read -r _ saved bytes file; } <last; } 2>/dev/null
 [ "$how" != first ] && [ "$said" != unready ] || is_new=yes
-if [ -z "$file" ]; then
+has_disk=yes
+find_disk "$folder" || has_disk=
+if [ -z "$file" ] && [ -n "$has_disk" ]; then
   # Set up again: the names, which only this script gives, sort by time.
   ## Without a result file, earlier snapshots may still exist. The empty loop leaves the newest one in `file`.
   for file in "$folder/$prefix"-*T*Z-r*-*.db; do :; done
@@ -45,11 +48,12 @@ fail() { if [ -n "$is_new" ]; then report unready "$1"; else report failed "$1";
 why() { grep . errors | tail -n 1 | cut -c 1-300; }
 . ../../../hosts/scripts/is-busy.sh
 
-if [ -z "$how" ]; then
-  ! is_busy || exit 0
+[ -n "$how" ] || ! is_busy || exit 0
+[ -n "$has_disk" ] || fail "The disk for $folder is not mounted at $disk"
+if [ -z "$how" ] && [ "$said" = ok ]; then
   now=$(date +%s)
 ## Time is cut into periods of $every seconds, shifted by $offset. Nothing is due if this period already has a snapshot.
-  [ -n "$is_new" ] || [ ! -f "$file" ] || [ $(((now + offset) / every)) -ne $(((saved + offset) / every)) ] || exit 0
+  [ ! -f "$file" ] || [ $(((now + offset) / every)) -ne $(((saved + offset) / every)) ] || exit 0
 fi
 
 # has_cron: something starts this script every hour.
@@ -57,8 +61,9 @@ fi
 [ -z "$how" ] || [ -z "$is_new" ] || has_cron ||
   fail 'No cron runs here, so nothing would be saved later. On Alpine: rc-update add crond; rc-service crond start'
 
-# The folder is made once: a disk that is not mounted later must not be replaced by a folder in its place.
-if [ -n "$is_new" ]; then
+allow_writes "$folder"
+# On the system's disk the folder is made only once: it may stand for a disk that was mounted by hand.
+if [ -n "$is_new" ] || { [ "$disk" != / ] && [ ! -d "$folder" ]; }; then
   ## The subshell has a `fail` of its own, so that the reason is captured and reported only once.
   said=$(fail() { printf '%s\n' "$1"; exit 1; }; enter_or_create "$folder" 077 2>&1) || fail "$folder cannot be made: $said"
 fi

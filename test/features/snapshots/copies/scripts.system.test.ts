@@ -1,6 +1,6 @@
 /** The script by which a host copies its snapshots elsewhere, with real restic, sshd and disks. */
 import { createHash } from 'node:crypto';
-import { chmod, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { appendFile, chmod, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { userInfo } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
@@ -212,6 +212,25 @@ describe.each(versions)('the restic of %s', { timeout: 60_000 }, (_, programs) =
       const later = await run('sh', [at('snapshots/copy.sh')], { env: { PATH: `${at('later')}:${process.env.PATH}` } });
       expect(later, later.stderr).toMatchObject({ code: 0 });
       expect(await listLocks()).toEqual([]);
+    });
+
+    it('to no folder on the system’s disk, although the snapshots are on another', async () => {
+      await setUp(at('backups'));
+      await appendFile(at('snapshots/settings'), `folder=${disk}\n`);
+      await save(500_000);
+      expect(await copy('begin')).toMatchObject({ code: 0 });
+      expect(await result()).toMatchObject({ state: 'absent' });
+    });
+
+    it('to a disk that arrives after the setup, without another command', async () => {
+      const to = join(disk, 'late');
+      await setUp(to);
+      await save(500_000);
+      await copy('begin');
+      expect(await result()).toMatchObject({ state: 'absent' });
+      await mkdir(to);
+      expect(await copy()).toMatchObject({ code: 0 });
+      expect(await result()).toMatchObject({ state: 'ok', newest: 500_000 * HOUR_S * 1000 });
     });
 
     it('to no folder that only stands in for a disk', async () => {
