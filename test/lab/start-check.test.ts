@@ -4,19 +4,22 @@
  */
 import { readdir } from 'node:fs/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { WAL_MISSING } from '../../src/doctor/checks/start-refused.ts';
 import { sleep, waitFor } from '../setup/process.ts';
 import type { Host } from './host.ts';
 import { Lab } from './lab.ts';
 import { askMember, env, switchOff, switchOn } from './neglect.ts';
 import { expectNothingToDo, expectOutcome } from './outcome.ts';
 import { runWizard } from './paste.ts';
+import { findRelease, VERSION_1_7 } from './releases.ts';
 
 const timeout = 600_000;
 const DATA = '/var/lib/etcd/homelab';
+const OPENRC_LOG = '/var/log/etcd/etcd.log';
 /** Long enough for several of the service's attempts, which are two seconds apart. */
 const ATTEMPTS_MS = 8000;
 
-describe.each(['systemd', 'openrc'] as const)('under %s', { timeout }, (init) => {
+describe.each(['systemd', 'openrc'] as const)('the start check under %s', { timeout }, (init) => {
   let lab: Lab;
   const acknowledged: string[] = [];
 
@@ -24,7 +27,7 @@ describe.each(['systemd', 'openrc'] as const)('under %s', { timeout }, (init) =>
     host.exec(
       init === 'systemd' ? `systemctl ${verb} ${verb === 'stop' ? '' : '--no-block'} etcd` : `rc-service etcd ${verb}`,
     );
-  const readLog = (host: Host) => (init === 'systemd' ? host.journal('etcd') : host.read('/var/log/etcd/etcd.log'));
+  const readLog = (host: Host) => (init === 'systemd' ? host.journal('etcd') : host.read(OPENRC_LOG));
 
   /** Writes through each of the hosts. */
   async function write(hosts: readonly Host[] = lab.hosts): Promise<void> {
@@ -186,4 +189,37 @@ describe.each(['systemd', 'openrc'] as const)('under %s', { timeout }, (init) =>
     await control(host, 'stop');
     await waitFor('the end of its processes', async () => (await host.exec('pgrep -u etcd')).code === 1, 30_000, 500);
   });
+});
+
+const released = await findRelease(VERSION_1_7);
+
+it.runIf(released)('a replay gives members of 1.7.0 the start check without restarting them', { timeout }, async () => {
+  const lab = await Lab.start({ etcd: '3.6', init: ['systemd', 'openrc', 'systemd'] });
+  try {
+    const profile = await lab.controller.profile({}, { user: 'pat' });
+    const built = await lab.run(['replay', profile, '--yes'], { env, cli: released });
+    expect(built.code, built.stdout + built.stderr).toBe(0);
+    const listProcesses = () => Promise.all(lab.hosts.map((host) => host.sh('pgrep -x etcd')));
+    const processes = await listProcesses();
+    await runWizard(lab, `replay ${profile} --yes`);
+    await expectNothingToDo({ run: (args) => lab.run(args, { env }) }, profile);
+    expect(await listProcesses()).toEqual(processes);
+
+    await lab.host(0).sh(`rm -r ${DATA}/member; pkill -KILL -x etcd`);
+    await lab.host(1).sh(`rc-service etcd stop; rm -r ${DATA}/member; rc-service etcd start`);
+    await waitFor(
+      'a refusal under systemd',
+      async () => WAL_MISSING.test(await lab.host(0).journal('etcd')),
+      30_000,
+      500,
+    );
+    await waitFor(
+      'a refusal under OpenRC',
+      async () => WAL_MISSING.test(await lab.host(1).read(OPENRC_LOG)),
+      30_000,
+      500,
+    );
+  } finally {
+    await lab.stop();
+  }
 });
