@@ -21,4 +21,4 @@ etcd:
   install: package            # from the distribution; default: the installed etcd, or else the package
 
 # Everything else has a default: etcd as a standalone service (topology: external), members that connect by IP
-# address, a dedicated CA, 5-year certificates with P-256 keys and one client certificate named root.
+# address, a dedicated CA, 20-year certificates with P-256 keys and one client certificate named root.

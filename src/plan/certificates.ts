@@ -7,6 +7,7 @@ import { unique } from '../base/unique.ts';
 import { countDaysLeft, isRenewalDue } from '../pki/expiry.ts';
 import type { CertificateInfo, LeafSpec } from '../pki/types.ts';
 import { hasOwnAuthority } from '../profile/authority.ts';
+import { getRequiredDays } from '../profile/validity.ts';
 import { getPairPaths } from '../runtimes/layout.ts';
 import { isRenewal } from './allowed.ts';
 import { listEffectiveNames } from './allowed-names.ts';
@@ -41,10 +42,21 @@ function listLeaves(cluster: ClusterView): LeafSpec[] {
   const { profile, authority, state } = cluster.input;
   const keyAlgorithms = { ...state.resolved?.keyAlgorithms, ...authority?.keyAlgorithms };
   return listLeafSpecs(profile, keyAlgorithms, listEffectiveNames(cluster)).map((leaf) => {
-    const maxDays = authority?.cappedDays[leaf.id] ?? leaf.validityDays;
+    const maxDays = authority?.cappedDays[leaf.id] ?? findOwnCaLimit(cluster, leaf);
     // With less than a day left, the CA shortens the validity itself.
     return { ...leaf, validityDays: Math.max(1, Math.min(leaf.validityDays, Math.floor(maxDays))) };
   });
+}
+
+/**
+ * The days that the own CA has left, so that the plan shows the real lifetime. A shorter rest has a warning of its own,
+ * and the run may replace that CA.
+ */
+function findOwnCaLimit({ input: { profile, state, now }, ca }: ClusterView, leaf: LeafSpec): number {
+  const notAfter = ca[leaf.anchor]?.notAfter;
+  if (notAfter === undefined || state.rotation !== undefined || !hasOwnAuthority(profile)) return leaf.validityDays;
+  const daysLeft = countDaysLeft(notAfter, now);
+  return daysLeft >= getRequiredDays(leaf.validityDays, true) ? daysLeft : leaf.validityDays;
 }
 
 /**

@@ -12,6 +12,7 @@ import { listReleaseArchives } from './releases.ts';
 import type { Parsed, ParseResult, Profile, ProfileProblem } from './schema.ts';
 import { formatField, profileSchema, SCHEMA_VERSION } from './schema.ts';
 import { snapshots } from './snapshots-schema.ts';
+import { getDefaultDays } from './validity.ts';
 
 export function parseProfile(value: unknown): ParseResult {
   const parsed = profileSchema.safeParse(value);
@@ -58,6 +59,7 @@ function withDefaults(parsed: Parsed): Profile {
     },
     certificates: {
       ...parsed.certificates,
+      validityDays: parsed.certificates.validityDays ?? getDefaultDays(hasOwnAuthority(parsed)),
       directory: parsed.certificates.directory ?? (kubeadmLayout ? '/etc/kubernetes/pki' : '/etc/etcd/ssl'),
     },
   };

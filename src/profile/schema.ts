@@ -119,7 +119,7 @@ const certificates = z.strictObject({
     .int({ error: t`a number of days between 1 and 36500` })
     .min(1, t`at least 1 day`)
     .max(36500, t`at most 36500 days`)
-    .default(1825),
+    .optional(),
   directory: folder.optional(),
   extraSans: z.array(certificateName).max(64).default([]),
   clients: z
@@ -192,7 +192,7 @@ export interface Profile extends Omit<Parsed, 'snapshots'> {
   addressing: 'dns' | 'ip';
   etcd: Parsed['etcd'] & { dataDir: string };
   ca: Parsed['ca'] & { peers: 'separate' | 'same' };
-  certificates: Parsed['certificates'] & { directory: string };
+  certificates: Parsed['certificates'] & { directory: string; validityDays: number };
 }
 
 /** One error of a profile: its field, the value, and what was expected. */

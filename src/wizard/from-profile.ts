@@ -3,8 +3,9 @@
 import type { ProfileFile } from '../profile/schema.ts';
 import { addDefaults } from './defaults.ts';
 import { QUESTIONS } from './questions.ts';
-import { buildProfile, getOwnDataDir } from './to-profile.ts';
+import { buildProfile } from './to-profile.ts';
 import type { Answers, CaFacts, ProfilePart, Question, QuestionId, WizardDraft } from './types.ts';
+import { getDefaultValidity } from './validity.ts';
 
 export interface ConvertedProfile {
   answers: Answers;
@@ -156,8 +157,9 @@ const LOSSLESS_VALUES: Readonly<Record<string, readonly unknown[] | 'recorded'>>
 /** Fields that a profile built from these answers would lack. */
 function findDroppedFields(file: ProfileFile, answers: Answers): string[] {
   const rebuiltValues = flattenValues(buildProfile(answers));
-  // The wizard's own data directory is no loss, because a new cluster gets one too.
-  if (!rebuiltValues.has('etcd.dataDir')) rebuiltValues.set('etcd.dataDir', getOwnDataDir(file.name));
+  // A lifetime that only states the default is no loss.
+  if (!rebuiltValues.has('certificates.validityDays'))
+    rebuiltValues.set('certificates.validityDays', getDefaultValidity(answers));
   const { consumers = [], ...rest } = file;
   const lostFields = [...flattenValues(rest)].flatMap(([path, value]) => {
     const field = path.replace(/\[\d+\]/g, '[]');

@@ -139,7 +139,7 @@ const isReopenedBy = (changed: QuestionId, id: QuestionId): boolean =>
   id === 'caCheck' || (changed === 'vaultAddress' && id === 'vaultPlainHttp');
 
 function updateDependentAnswers(id: QuestionId, before: Answers, answers: Answers): Answers {
-  if (id === 'caSource') return updateProposedValidity(before, answers);
+  if (id === 'caSource' || id === 'caUse') return updateProposedValidity(before, answers);
   if (id === 'caFile') return { ...answers, caSeen: undefined };
   if (id === 'vaultAddress') return { ...answers, vaultPlainHttp: undefined };
   return answers;

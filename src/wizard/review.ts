@@ -14,6 +14,7 @@ import { findChosenCa } from './found-ca.ts';
 import { describeLocalNames } from './questions/names.ts';
 import { listSanHints } from './sans.ts';
 import type { Answers, Hint } from './types.ts';
+import { choosesOwnCa } from './validity.ts';
 import { isPlainHttp } from './vault-fields.ts';
 import { describeEvenCount, findCriticalZones } from './zones.ts';
 
@@ -73,11 +74,9 @@ function listVersionHints(answers: Answers): Hint[] {
 
 function listKubeletHints(answers: Answers): Hint[] {
   if (!usesStaticPods(answers)) return [];
-  const { caSource = 'self-signed', caUse } = answers;
-  const isCaCreatedByWizard = caSource === 'self-signed' || (caSource === 'existing' && caUse === 'intermediate');
   return [
     note(
-      t`Each host needs a kubelet and a container runtime; certificates go to /etc/kubernetes/pki${isCaCreatedByWizard ? t`, with one CA for clients and peers, as in kubeadm` : ''}.`,
+      t`Each host needs a kubelet and a container runtime; certificates go to /etc/kubernetes/pki${choosesOwnCa(answers) ? t`, with one CA for clients and peers, as in kubeadm` : ''}.`,
     ),
   ];
 }

@@ -11,6 +11,7 @@ import { buildAnswers } from './from-profile.ts';
 import { QUESTIONS } from './questions.ts';
 import { buildProfile } from './to-profile.ts';
 import type { Answers, QuestionId, WizardDraft } from './types.ts';
+import { getDefaultValidity } from './validity.ts';
 
 /** Fixed once a cluster exists; members have a page of their own. */
 export const FIXED: readonly QuestionId[] = ['name', 'topology', 'runtime', 'hosts'];
@@ -18,10 +19,8 @@ export const FIXED: readonly QuestionId[] = ['name', 'topology', 'runtime', 'hos
 /** Builds a draft that opens at the review, with every answer that the profile has or implies. */
 export function openSettings(file: ProfileFile): WizardDraft {
   const { answers: fromProfile } = buildAnswers(file);
-  // A profile without `validityDays` keeps its shorter default, instead of the one for new self-signed clusters.
-  const keepsValidity = fromProfile.caSource === 'self-signed' && file.certificates?.validityDays === undefined;
   // `readFoundCa` presents a CA that the profile takes from one of its hosts as if the wizard had just found it.
-  const known = { ...fromProfile, ...readFoundCa(file, fromProfile), ...(keepsValidity && { keepsValidity }) };
+  const known = { ...fromProfile, ...readFoundCa(file, fromProfile) };
   const given = Object.fromEntries(Object.entries(known).filter(([, value]) => value !== undefined)) as Answers;
   // A question gets its default if the profile does not answer it, and the wizard would ask it.
   const answers = addDefaults(given, (question, soFar) => !(question.id in given) && question.when(soFar));
@@ -32,12 +31,16 @@ export function openSettings(file: ProfileFile): WizardDraft {
  * Applies to the profile only what differs between the two sets of answers. Fields without a question stay as they are.
  */
 export function changeSettings(file: ProfileFile, before: Answers, after: Answers): ProfileFile {
-  const build = (answers: Answers) => ({
+  const build = (answers: Answers): ProfileFile => ({
     // This section is always present, so that it is merged field by field. It may have fields without a question.
     certificates: {},
     ...buildProfile(answers),
   });
-  const edited = mergeChange(file, build(before), build(after)) as ProfileFile;
+  const oldFields = build(before);
+  // A profile may state its CA's default lifetime, which must not carry over to a CA with another default.
+  if (before.certificates !== 'own' && getDefaultValidity(before) !== getDefaultValidity(after))
+    oldFields.certificates = { ...oldFields.certificates, validityDays: file.certificates?.validityDays };
+  const edited = mergeChange(file, oldFields, build(after)) as ProfileFile;
   // Answers hold only the clients' names, so their other fields are put back.
   const changed = edited === file ? file : restoreClientFields(edited, file.certificates?.clients);
   if (changed !== file && Object.keys(changed.certificates ?? {}).length === 0) delete changed.certificates;

@@ -111,11 +111,6 @@ export interface Answers {
   newestRelease?: string;
   /** When a cluster is cloned: the original's settings that no question covers. */
   cloned?: ProfilePart;
-  /**
-   * Set for a saved profile with the wizard's own CA and no `validityDays`. Its certificates keep the profile's default
-   * of 5 years, instead of the 20 years that the wizard gives new clusters.
-   */
-  keepsValidity?: true;
 }
 
 export interface DownloadCheck {
@@ -126,8 +121,7 @@ export interface DownloadCheck {
 }
 
 /** Filled in by checks instead of questions. */
-type DiscoveredAnswer =
-  'caFoundAt' | 'caHere' | 'caSeen' | 'cloned' | 'downloadProblem' | 'keepsValidity' | 'newestRelease';
+type DiscoveredAnswer = 'caFoundAt' | 'caHere' | 'caSeen' | 'cloned' | 'downloadProblem' | 'newestRelease';
 export type QuestionId = Exclude<keyof Answers, DiscoveredAnswer> | 'names' | 'caCheck' | 'review';
 
 /**

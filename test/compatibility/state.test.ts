@@ -46,7 +46,11 @@ function comparable(value: unknown): unknown {
 async function check(command: string, recorded: Pick<typeof recording, 'expected'> = recording): Promise<void> {
   const { code, stdout, stderr } = await home.run([...command.split(' '), '--json']);
   const answer = { code, document: comparable(JSON.parse(stdout)) };
-  expect(answer, stderr).toMatchObject(comparable(recorded.expected(command, answer)) as object);
+  const expected = JSON.stringify(recorded.expected(command, answer));
+  // These profiles state no lifetime, so the wizard's own CA has its default.
+  const hasOwnCa = /"source":"self-signed"|"intermediate":true/.test(expected);
+  const updated = hasOwnCa ? expected.replace('"validityDays":1825', '"validityDays":7300') : expected;
+  expect(answer, stderr).toMatchObject(comparable(JSON.parse(updated)) as object);
 }
 
 /** These need something done before them. */
@@ -76,8 +80,8 @@ it('new continues a draft of a released version and saves its profile', async ()
   // Enter takes the answer that is offered; the run at the end reaches no host.
   const { code, stderr } = await home.pin(['new', '--plain'], { input: '\n'.repeat(20) });
   expect(code, stderr).toBe(1);
-  // The draft has not come to the certificates yet, so its cluster gets the lifetime of new ones.
-  const withNewDefault = (text: string) => text.replace('"validityDays":1825', '"validityDays":7300');
+  // The draft's cluster does not exist yet, so it gets the data directory of new ones.
+  const withNewDefault = (text: string) => text.replace('/var/lib/etcd/workshop', '/var/lib/etcd-data/workshop');
   await check(AFTER_WIZARD, {
     expected: (command, answer) => JSON.parse(withNewDefault(JSON.stringify(recording.expected(command, answer)))),
   });

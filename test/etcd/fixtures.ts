@@ -11,6 +11,8 @@ export function profileOf(changes: Record<string, unknown> = {}): Profile {
     hosts: [1, 2, 3].map((n) => ({ name: `pi${n}`, address: `10.0.${n}1.1`, dnsNames: [`etcd.az${n}.home`] })),
     snapshots: false,
     ...changes,
+    // The fake CAs of the plans' tests last ten years.
+    certificates: { validityDays: 1825, ...(changes.certificates as object) },
   });
   if (!result.ok) throw new Error(JSON.stringify(result.problems));
   return result.profile;

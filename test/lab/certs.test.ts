@@ -43,7 +43,7 @@ describe('certificates of a running cluster', () => {
     const { code, stdout, stderr } = await list();
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
     expect(stdout).toMatch(/^host +certificate +left +expires +issuer +names\n/);
-    expect(stdout).toMatch(/pi2 +peer +5 years +\d{4}-\d\d-\d\d +homelab etcd peer CA +10\.\d+\.\d+\.12\n/);
+    expect(stdout).toMatch(/pi2 +peer +20 years +\d{4}-\d\d-\d\d +homelab etcd peer CA +10\.\d+\.\d+\.12\n/);
     const { certificates } = JSON.parse((await list('--json')).stdout) as { certificates: { state: string }[] };
     expect(certificates).toHaveLength(12);
     expect(new Set(certificates.map(({ state }) => state))).toEqual(new Set(['fine']));

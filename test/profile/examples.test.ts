@@ -41,7 +41,7 @@ describe('example profiles', () => {
       ca: { source: 'self-signed', peers: 'separate' },
       certificates: {
         keyAlgorithm: 'ecdsa-p256',
-        validityDays: 1825,
+        validityDays: 7300,
         directory: '/etc/etcd/ssl',
         clients: [{ commonName: 'root' }],
       },

@@ -152,7 +152,6 @@ describe('buildProfile', () => {
         ssh: { user: 'pi' },
       })),
       ca: { source: 'self-signed' },
-      certificates: { validityDays: 7300 },
       consumers: ['etcdctl'],
     });
   });
@@ -162,7 +161,7 @@ describe('buildProfile', () => {
     expect(own.answers.keyAlgorithm).toBe('rsa-4096');
     const state = walk({ certificates: 'usual' }, { state: goBack(own, 'certificates') });
     expect(state.status).toBe('done');
-    expect(buildProfile(state.answers).certificates).toEqual({ validityDays: 7300 });
+    expect(buildProfile(state.answers).certificates).toBeUndefined();
   });
 
   it.each([
@@ -171,7 +170,7 @@ describe('buildProfile', () => {
     ['a typed lifetime', { certificates: 'own', validityDays: '90' }, 90],
   ])('leaves the 20 years behind after a switch to another CA, with %s', (_name, given, days) => {
     const review = reduce(walk({ ...LAB, ...given }, { to: 'review' }), { type: 'edit', id: 'caSource' });
-    const { answers } = walk({ caSource: 'existing', caFile: '/ca.crt' }, { state: review });
+    const { answers } = walk({ caSource: 'existing', caFile: '/ca.crt', caUse: 'dedicated' }, { state: review });
     expect(buildProfile(answers).ca?.source).toBe('existing');
     expect(buildProfile(answers).certificates?.validityDays).toBe(days);
   });

@@ -105,7 +105,7 @@ describe('a hint about addresses missing from certificates', () => {
       extraSans: [...answers.extraSans],
       sanTable: [...answers.sanTable],
     });
-    expect(certificates).toEqual({ validityDays: 7300, extraSans: ['192.168.1.7'] });
+    expect(certificates).toEqual({ extraSans: ['192.168.1.7'] });
     expect(JSON.stringify(written)).not.toContain('wlan0');
   });
 });

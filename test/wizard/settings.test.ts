@@ -76,10 +76,10 @@ it('keeps the hosts of a connected client when another program is added', () => 
 describe('the lifetime of certificates', () => {
   const file: ProfileFile = { schemaVersion: 1, name: 'lab', hosts: [{ name: 'pi1', address: '10.0.11.1' }] };
 
-  it('stays five years in a profile that names none', () => {
+  it('is the default in a profile that names none', () => {
     const custom: ProfileFile = { ...file, certificates: { keyAlgorithm: 'rsa-2048' } };
     const { answers } = openSettings(custom);
-    expect(answers.validityDays).toBe(1825);
+    expect(answers.validityDays).toBe(7300);
     expect(changeSettings(custom, answers, { ...answers, certificates: 'usual' })).toEqual(file);
   });
 

@@ -15,6 +15,7 @@ import { findConstraintViolation } from '../../pki/name-constraints.ts';
 import { formatCertificateName } from '../../pki/problems.ts';
 import type { LeafSpec } from '../../pki/types.ts';
 import { type Findings, flattenFindings, note, type PreflightFinding, stop, warn } from '../../plan/finding.ts';
+import { getRequiredDays } from '../../profile/validity.ts';
 
 export interface RuleInput {
   /** The CA that signs. */
@@ -182,7 +183,7 @@ const checkCriticalExtensions: Rule = (input) =>
 
 const formatMinute = (moment: number): string => `${new Date(moment).toISOString().slice(0, 16)}Z`;
 
-const checkDates: Rule = ({ ca, chain, due, now, hosts }) => {
+const checkDates: Rule = ({ ca, chain, due, intermediate, now, hosts }) => {
   const { notBefore, notAfter } = ca.info;
   const validity = getValidity(ca.info, now);
   if (validity === 'expired')
@@ -200,7 +201,7 @@ const checkDates: Rule = ({ ca, chain, due, now, hosts }) => {
   const daysLeft = countDaysLeft(notAfter, now);
   const wantedDays = Math.max(0, ...due.map(({ validityDays }) => validityDays));
   return [
-    wantedDays > daysLeft &&
+    getRequiredDays(wantedDays, intermediate) > daysLeft &&
       warn('ca-ends-early', hosts, {
         what: t`${formatCertificateName(ca)} expires on ${formatDay(notAfter)} (in ${formatCount(daysLeft, 'day')}), but certificates should be valid for ${formatCount(wantedDays, 'day')}.`,
         why: t`A certificate cannot outlive the CA that signed it, and a new CA must be trusted everywhere before that date.`,

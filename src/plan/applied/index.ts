@@ -22,6 +22,7 @@ import {
 } from '../../profile/differences.ts';
 import { ownFields } from '../../profile/owned-fields.ts';
 import type { Profile } from '../../profile/schema.ts';
+import { isRaisedDefault } from '../../profile/validity.ts';
 import { planAction } from '../action.ts';
 import { isRenewal, isRepair, isRestore, isUpgrade } from '../allowed.ts';
 import { isBlocked } from '../finding.ts';
@@ -151,6 +152,7 @@ function mustApply(difference: Difference, input: PlanInput, settings: Settings,
   // Every run follows a new way to reach the same CA, release or client, and the removal of a client's host.
   if (changesOnlyAccess(difference, settings.effectiveSettings, wantedProfile)) return true;
   if (dropsClientHost(difference)) return true;
+  if (isRaisedDefault(difference, settings.effectiveSettings, wantedProfile)) return true;
   // Any other operation stops for a setting that it cannot keep, but a restore cannot wait for a replay.
   return isRestore(input) && !canKeep(difference);
 }

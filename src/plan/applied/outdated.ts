@@ -10,6 +10,7 @@ import { findListed, listMembers } from '../../etcd/members.ts';
 import { type Difference, keepOverlapping, listDifferences } from '../../profile/differences.ts';
 import type { Profile } from '../../profile/schema.ts';
 import { DEFAULT_SCHEDULE } from '../../profile/snapshots-schema.ts';
+import { isRaisedDefault } from '../../profile/validity.ts';
 import { ROTATION_PHASES } from '../controller-state.ts';
 import { type PreflightFinding, stop } from '../finding.ts';
 import { planCluster } from '../plan.ts';
@@ -71,7 +72,9 @@ export function listUnseenChanges(
     listDifferences(effectiveSettings, savedProfile),
     listDifferences(record.profile, savedProfile),
   );
-  if (seenRecord === undefined) return withoutAlreadyApplied(cluster, differences.filter(isDecided), savedProfile);
+  const isChosen = (difference: Difference) => !isRaisedDefault(difference, record.profile, savedProfile);
+  if (seenRecord === undefined)
+    return withoutAlreadyApplied(cluster, differences.filter(isDecided).filter(isChosen), savedProfile);
   // The reachable members have missed the last run. Serial numbers are comparable only under the same cluster token.
   const isOlderRecord =
     record.serial < seenRecord.serial && record.profile.etcd.token === seenRecord.profile.etcd.token;
@@ -81,7 +84,7 @@ export function listUnseenChanges(
   const commonSettings = seenRecord.saved ?? seenRecord.profile;
   // The default schedule is no edit, although the cluster had no backups then.
   const { snapshots = DEFAULT_SCHEDULE } = commonSettings;
-  const localEdits = listDifferences({ ...commonSettings, snapshots }, savedProfile);
+  const localEdits = listDifferences({ ...commonSettings, snapshots }, savedProfile).filter(isChosen);
   const changesElsewhere = listDifferences(commonSettings, record.profile);
   return keepOverlapping(differences, changesElsewhere).filter((difference) => {
     const [localEdit] = keepOverlapping(localEdits, [difference]);

@@ -12,6 +12,7 @@ import { copyFields, type Difference, listDifferences, withoutOverlapping } from
 import { ownFields, RELEASE_FIELDS } from '../../profile/owned-fields.ts';
 import { parseApplied } from '../../profile/parse.ts';
 import type { Profile } from '../../profile/schema.ts';
+import { isRaisedDefault } from '../../profile/validity.ts';
 import type { SeenRecord } from './record.ts';
 
 /** The etcd versions in the file names of the profile's archives. */
@@ -52,7 +53,9 @@ export function changesOnlyAccess(difference: Difference, before: Profile, after
 
 /** @param oldSettings the settings that this computer last applied, possibly with an operation's own edit */
 export function listPendingEdits(oldSettings: Profile, wantedProfile: Profile): Difference[] {
-  const differences = listDifferences(oldSettings, wantedProfile).filter((each) => !isArchives(each));
+  const differences = listDifferences(oldSettings, wantedProfile).filter(
+    (each) => !isArchives(each) && !isRaisedDefault(each, oldSettings, wantedProfile),
+  );
   // The comparison ignores local paths, but the path of an archive may name another release.
   // So the archives are always added here, and `changesOnlyAccess` drops them again if their versions are the same.
   differences.push({ path: ['etcd', 'archives'], from: oldSettings.etcd.archives, to: wantedProfile.etcd.archives });

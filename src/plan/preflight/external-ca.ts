@@ -8,6 +8,7 @@ import { findFlagProblem } from '../../etcd/versions.ts';
 import { SHORT_LIFE_DAYS } from '../../pki/expiry.ts';
 import { hasOwnAuthority, hasParentCa } from '../../profile/authority.ts';
 import type { Profile } from '../../profile/schema.ts';
+import { getRequiredDays } from '../../profile/validity.ts';
 import {
   checkPatroniLockout,
   GUARDED_PORTS,
@@ -105,7 +106,7 @@ export const checkSigning: Check = (cluster) => {
     warnOfIntermediate(input),
     ownCaExpiry,
     checkReturnedLifetime(cluster),
-    cappedDays.length > 0 &&
+    shortestDays < getRequiredDays(validityDays, hasOwnAuthority(profile)) &&
       !caExpiresSoon &&
       note('validity-capped', [], {
         what: t`Certificates will be valid for ${dayRange} days, not ${validityDays}.`,

@@ -5,6 +5,7 @@ import { t } from '../../base/language.ts';
 import { formatDay } from '../../base/time.ts';
 import { countDaysLeft, SHORT_LIFE_DAYS } from '../../pki/expiry.ts';
 import { hasOwnAuthority } from '../../profile/authority.ts';
+import { getRequiredDays } from '../../profile/validity.ts';
 import { checkClientCertificates, checkHostCertificates, isDue } from '../certificates.ts';
 import { type PreflightFinding, warn } from '../finding.ts';
 import { type ClusterView, tryInspect } from '../view.ts';
@@ -22,7 +23,7 @@ export function checkOwnCaEnd(cluster: ClusterView): PreflightFinding | undefine
   const daysLeft = countDaysLeft(caExpiry, now);
   const { validityDays } = profile.certificates;
   // An expired CA has a blocking finding of its own.
-  if (daysLeft < 0 || daysLeft >= validityDays) return undefined;
+  if (daysLeft < 0 || daysLeft >= getRequiredDays(validityDays, true)) return undefined;
   const certificates = [
     ...hosts.flatMap((view) => checkHostCertificates(cluster, view)),
     ...checkClientCertificates(cluster),

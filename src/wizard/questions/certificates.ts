@@ -10,7 +10,7 @@ import { trimAddress } from '../host-lists/words.ts';
 import { splitWords } from '../hosts.ts';
 import { listExtraSans } from '../sans.ts';
 import type { Answers, ProfilePart, QuestionEntry } from '../types.ts';
-import { getDefaultValidity, hasLongDefault, OWN_CA_DAYS } from '../validity.ts';
+import { choosesOwnCa, getDefaultValidity } from '../validity.ts';
 import { validateList } from './common.ts';
 
 declare module '../types.ts' {
@@ -49,8 +49,10 @@ const hasVaultRole = ({ caSource }: Answers): boolean => caSource === 'vault';
 function describeDefaults(answers: Answers): string {
   const clients = describeClients(answers);
   if (hasVaultRole(answers)) return t`5 years or the role’s limit; ${clients}.`;
-  if (hasLongDefault(answers)) return t`P-256 keys, valid for 20 years, ${clients}.`;
-  return t`P-256 keys, valid for 5 years, ${clients}.`;
+  if (!choosesOwnCa(answers)) return t`P-256 keys, valid for 5 years, ${clients}.`;
+  return answers.caSource === 'existing'
+    ? t`P-256 keys, valid for 20 years or as long as your CA, ${clients}.`
+    : t`P-256 keys, valid for 20 years, ${clients}.`;
 }
 
 export const CERTIFICATES: readonly QuestionEntry[] = [
@@ -59,7 +61,7 @@ export const CERTIFICATES: readonly QuestionEntry[] = [
     kind: 'choice',
     title: t`Use default certificates?`,
     label: t`Certificates`,
-    why: t`All connections to and between members are encrypted, and both sides present a certificate. The defaults suit almost everyone: P-256 keys (with Vault, whatever its role requires), valid for 20 years (5 with Vault or an existing CA), a client certificate named root for you and one for each application that will use etcd. The health view shows how many days are left.`,
+    why: t`All connections to and between members are encrypted, and both sides present a certificate. The defaults suit almost everyone: P-256 keys (with Vault, whatever its role requires), valid for 20 years (5 if Vault or your CA signs them), a client certificate named root for you and one for each application that will use etcd. The health view shows how many days are left.`,
     hint: (answers) =>
       hasVaultRole(answers)
         ? t`fine for most setups: the Vault role decides most of it anyway`
@@ -93,19 +95,15 @@ export const CERTIFICATES: readonly QuestionEntry[] = [
     toProfile: (answers) => {
       if (isCustomized(answers)) return {};
       const clients = listDefaultClients(answers);
-      return {
-        certificates: {
-          ...(hasLongDefault(answers) && { validityDays: OWN_CA_DAYS }),
-          // The profile's default is one client named `root`.
-          ...(clients.length > 1 && writeClients(clients).certificates),
-        },
-      };
+      // The profile's default is one client named `root`.
+      return clients.length > 1 ? writeClients(clients) : {};
     },
-    fromProfile: ({ ca, certificates: { keyAlgorithm, validityDays, clients } = {} }, answers) => {
+    fromProfile: ({ certificates: { keyAlgorithm, validityDays, clients } = {} }, answers) => {
       const names = clients?.map(({ commonName }) => commonName).join(' ');
       const hasUsualClients = names === undefined || names === listDefaultClients(answers).join(' ');
-      const isLongDefault = validityDays === OWN_CA_DAYS && hasLongDefault({ caSource: ca?.source });
-      const hasUsualValidity = validityDays === undefined || isLongDefault;
+      // Profiles that version 1.7 has written state the own CA's default.
+      const isStatedDefault = choosesOwnCa(answers) && validityDays === getDefaultValidity(answers);
+      const hasUsualValidity = validityDays === undefined || isStatedDefault;
       return { certificates: keyAlgorithm === undefined && hasUsualValidity && hasUsualClients ? 'usual' : 'own' };
     },
   },
@@ -137,7 +135,7 @@ export const CERTIFICATES: readonly QuestionEntry[] = [
     echo: describeValidity,
     when: isCustomized,
     default: (answers) => String(getDefaultValidity(answers)),
-    defaultHelp: t`7300; 1825 with Vault or an existing CA`,
+    defaultHelp: t`7300; 1825 if Vault or your CA signs them`,
     validate: (text) => {
       const days = parseDays(text);
       return days >= 1 && days <= MAX_DAYS

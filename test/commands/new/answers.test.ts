@@ -15,6 +15,7 @@ const has = (path: string) =>
     () => false,
   );
 const HOSTS = ['--hosts', 'pi@10.0.11.1,pi@10.0.21.1', '--hosts', 'pi@10.0.31.1'];
+const EXISTING_CA = ['--ca-source', 'existing', '--ca-file', '/ca.crt'];
 
 beforeEach(async () => {
   home.clear();
@@ -66,10 +67,11 @@ describe('new --save-only', () => {
   });
 
   it.each([
-    ['the wizard’s own CA', [], '7300'],
+    ['the wizard’s own CA', [], undefined],
     ['customized certificates', ['--certificates', 'own'], '7300'],
     ['Vault', ['--ca-source', 'vault', '--vault-address', 'https://vault.home:8200'], undefined],
-    ['an existing CA', ['--ca-source', 'existing', '--ca-file', '/ca.crt', '--certificates', 'own'], '1825'],
+    ['an intermediate CA', [...EXISTING_CA, '--certificates', 'own'], '7300'],
+    ['an existing CA', [...EXISTING_CA, '--ca-use', 'dedicated', '--certificates', 'own'], '1825'],
   ])('saves the default lifetime for %s', async (_name, flags, days) => {
     const made = await home.run(['new', '--name', 'lab', ...HOSTS, '--save-only', ...flags]);
     expect(made, made.stderr).toMatchObject({ code: 0 });
