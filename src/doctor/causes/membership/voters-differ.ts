@@ -61,7 +61,17 @@ export const votersDiffer: Cause = {
   title: VOTERS_DIFFER,
   explanation: t`A bug in etcd 3.6 can undo member changes at the second restart after an upgrade or a member change, while the member list stays right. One member may then acknowledge writes that the others never get, or a removed member still counts for the quorum. A restore creates a new log with the right voters.`,
   checks: [detectOnLeader, detectInLog],
-  leadsTo: ['member-down', 'majority-lost', 'cluster-split', 'start-timeout', 'silent-port', 'slow-disk'],
+  leadsTo: [
+    'member-down',
+    'majority-lost',
+    'cluster-split',
+    'start-timeout',
+    'silent-port',
+    'slow-disk',
+    'member-removed',
+    'reconfiguration-refused',
+    'request-wrong',
+  ],
   approach: t`Stop all writes, save a snapshot from the member with the highest revision, and restore it on all members.`,
   instructions: [
     t`Stop the programs that write to etcd, and save a snapshot from the member with the highest revision: the others may lack writes.`,
