@@ -128,7 +128,6 @@ function planSteps(
   return [
     // The step that begins a phase of a CA rotation, if this run does so.
     ...planPhase(input.state),
-    ...(awaitedCertificates ? [] : planRaftSnapshot(cluster)),
     ...planController(cluster, requests),
     // The first round sets up each host. A second one switches peers from http to https, where that is needed.
     ...orderFirstRound(cluster, orderedHosts).filter(createHostFilter(cluster)).flatMap(planHost),
@@ -193,7 +192,7 @@ function buildPlan(input: PlanInput, cluster: ClusterView, operation: OperationP
       awaitedCertificates && noteWaiting(cluster, awaitedCertificates, actions),
     ]),
     // A round begins when the earlier ones are done and the cluster is healthy. Most plans have only round 1.
-    actions: actions.toSorted((a, b) => (a.round ?? 1) - (b.round ?? 1)),
+    actions: [...planRaftSnapshot(cluster, actions), ...actions].toSorted((a, b) => (a.round ?? 1) - (b.round ?? 1)),
     ...(awaitedCertificates && { waiting: awaitedCertificates }),
     ...(isRenewal(input) && { renewal: true as const }),
   };

@@ -1,41 +1,38 @@
 /**
- * Plans a Raft snapshot before an upgrade from 3.5 to 3.6. etcd 3.4 logs a v2 request (QGET) for every call of /health,
- * and 3.6 panics at such a request. A member replays its log from its last Raft snapshot, which a quiet cluster may
- * never have written. Pure.
+ * Plans a Raft snapshot before etcd 3.6 starts in a cluster on 3.5, so that 3.6 never replays the older log. It panics
+ * at the v2 request (QGET) that 3.4 logs for every call of /health, and it can lose member changes
+ * (etcd/raft-snapshot.ts). A quiet cluster may never have written a snapshot. Pure.
  */
-import { posix } from 'node:path';
 import { t } from '../base/language.ts';
+import { canLoseVoters } from '../etcd/raft-snapshot.ts';
 import { getMinorVersion } from '../etcd/versions.ts';
 import { planAction } from './action.ts';
-import { isRenewal, skipsUnrelatedWork } from './allowed.ts';
-import { findVersionChange } from './archive-actions.ts';
+import { isRestore } from './allowed.ts';
+import { getPresentVersion } from './archive-actions.ts';
+import { isStart } from './rounds.ts';
 import type { Action } from './types.ts';
 import type { ClusterView } from './view.ts';
 
 declare module './types.ts' {
   interface FeatureActions {
-    /** `log` and `snapshots` are the folders of a member's write-ahead log and of its Raft snapshots. */
-    'raft-snapshot': { members: { name: string; log: string; snapshots: string }[] };
+    'raft-snapshot': { members: string[] };
   }
 }
 
-export function planRaftSnapshot({ hosts, input, state }: ClusterView): Action[] {
-  const upgradedHosts = hosts.filter((view) => {
-    const change = findVersionChange(view);
-    const isFrom35To36 = change && getMinorVersion(change.from) === '3.5' && getMinorVersion(change.to) === '3.6';
-    return isFrom35To36 && input.observed?.serving.includes(view.name);
-  });
-  const [first] = upgradedHosts;
-  // Renewals and narrow operations, such as a member change, upgrade no member.
-  if (first === undefined || state !== 'running' || isRenewal(input) || skipsUnrelatedWork(input)) return [];
-  return planAction('raft-snapshot', first.name, {
-    title: t`clear any requests from etcd 3.4 out of the Raft log`,
-    why: t`etcd 3.6 does not start with them. If there are any, empty requests make the members write a Raft snapshot. That changes no data, but can take a few minutes.`,
-    members: upgradedHosts.map(({ name, layout: { dataDir, walDir } }) => ({
-      name,
-      log: walDir ?? posix.join(dataDir, 'member/wal'),
-      snapshots: posix.join(dataDir, 'member/snap'),
-    })),
+/** A member that joins or was down needs no snapshot of its own: it gets the leader's. */
+export function planRaftSnapshot({ hosts, input }: ClusterView, actions: readonly Action[]): Action[] {
+  const isStarted = (name: string) => actions.some((action) => isStart(action) && action.host === name);
+  if (isRestore(input) || !hosts.some(({ name, version }) => canLoseVoters(version) && isStarted(name))) return [];
+  const members = hosts
+    .filter(({ name }) => input.observed?.serving.includes(name))
+    .filter((view) => getMinorVersion(view.reportedVersion ?? getPresentVersion(view) ?? '') === '3.5')
+    .map(({ name }) => name);
+  const [first] = members;
+  if (first === undefined) return [];
+  return planAction('raft-snapshot', first, {
+    title: t`make the members write a Raft snapshot`,
+    why: t`etcd 3.6 cannot safely replay the log of older versions. Empty requests cause the snapshot. They change no data, but can take a few minutes.`,
+    members,
     // Round 0 runs before the members are changed, which begins in round 1.
     round: 0,
   });

@@ -2,6 +2,7 @@
 
 import { SWITCH_SCRIPT } from '../../src/engine/apply/archive.ts';
 import SEND_SCRIPT from '../../src/engine/apply/archive-send.sh';
+import { READ_NEWEST_SNAPSHOT } from '../../src/engine/apply/voters.ts';
 import {
   CURRENT,
   getChecksumFile,
@@ -147,7 +148,9 @@ export const listScripts = (cluster: Cluster, { start, note }: Members): FakeScr
       return file ? { stdout: file.bytes ?? file.text } : { code: 1 };
     },
   ],
-  ['grep -l QGET', () => undefined],
+  // Each listing has a newer Raft snapshot.
+  ['ls "$1"/*.snap', () => `${performance.now()}.snap\n`],
+  [READ_NEWEST_SNAPSHOT, () => ({ code: 1 })],
   ['starts_at_boot', () => undefined],
   ['journalctl', () => undefined],
 ];

@@ -8,6 +8,7 @@ import { asWizardError, WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { forEachHost } from '../../base/parallel.ts';
 import { getQuorum } from '../../etcd/members.ts';
+import { isVerified } from '../../plan/phases.ts';
 import { getRound, isStart, listRounds, listTurns, type StartAction, type Turn } from '../../plan/rounds.ts';
 import type { Action } from '../../plan/types.ts';
 import type { ApplyContext, Preparation, Steps } from '../options.ts';
@@ -35,6 +36,7 @@ import {
 } from './start.ts';
 import { isTakeOver, takeOverHosts } from './take-over.ts';
 import { setUsers } from './users.ts';
+import { keepVoters } from './voters.ts';
 
 const SENDS_AT_ONCE = 6;
 
@@ -56,6 +58,7 @@ export async function applyPlan(context: ApplyContext): Promise<void> {
     await context.operation.beforeRound?.(context, round);
     await applyRound(context, roundActions);
   }
+  if (isVerified(context.plan)) await keepVoters(context, () => getHealthTarget(context));
 }
 
 /** Applies the actions of one round on the hosts. Archives are there already. */
@@ -165,7 +168,8 @@ const STEPS: Partial<Steps> = {
   'measure-disk': measureDisk,
   files: putFiles,
   users: setUsers,
-  'raft-snapshot': forceRaftSnapshot,
+  'raft-snapshot': async (context, { members }) =>
+    forceRaftSnapshot(context, await getHealthTarget(context), { members, version: '3.5' }),
   'store-revocations': async (context) => {
     const isReadOnly = false;
     return storeRevocations(context, await getHealthTarget(context), isReadOnly);

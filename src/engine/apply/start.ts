@@ -16,6 +16,7 @@ import type { Action } from '../../plan/types.ts';
 import type { ApplyContext } from '../options.ts';
 import { type Baselines, readBaselines, watchReturn } from './comparison.ts';
 import { getTransport } from './context.ts';
+import { keepVoters } from './voters.ts';
 
 /** Runs `work`, and reports it as the progress of `action`. */
 type Perform = (context: ApplyContext, action: Action, work: () => Promise<void>) => Promise<void>;
@@ -29,13 +30,16 @@ const START_TIMEOUT_MS = 180_000;
 /** etcd opens its client port before it reads its data. If that is closed this long after the start, etcd has exited. */
 const LISTEN_TIMEOUT_MS = 30_000;
 
-/** Reads the state that these members must come back with. Call it before any step that may stop them. */
-export const rememberMembers = (context: ApplyContext, members: readonly { host: string }[]): Promise<Baselines> =>
-  readBaselines(
-    context,
-    members.map(({ host }) => host),
-    () => getHealthTarget(context),
-  );
+/**
+ * Checks that these members will keep their voters, and reads the state that they must come back with. Call it before
+ * any step that may stop them.
+ */
+export async function rememberMembers(context: ApplyContext, members: readonly { host: string }[]): Promise<Baselines> {
+  const hosts = members.map(({ host }) => host);
+  const getTarget = () => getHealthTarget(context);
+  await keepVoters(context, getTarget, hosts);
+  return readBaselines(context, hosts, getTarget);
+}
 
 /**
  * Starts the given members at once and waits until the cluster has a leader and all of them answer.
