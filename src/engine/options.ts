@@ -76,6 +76,8 @@ export interface ConvergeOptions extends JobSecrets {
   journalKinds?: JournalKinds;
   /** Absent if no client has installed files. */
   clients?: ClientUpdater | undefined;
+  /** Saves a snapshot of the data, once in a run. Absent for an embedded cluster. */
+  saveBeforeUpgrade?(run: ConvergeOptions, transports: ReadonlyMap<string, Transport>): Promise<void>;
   /** Called with what a plan was made of. */
   onPlanned?(input: PlanInput): void;
   /** Opens the CA, which may be on one of the connected hosts. */

@@ -15,6 +15,7 @@ import { isSamePlan } from '../plan/compare-plans.ts';
 import { isBlocked, listUnmet } from '../plan/finding.ts';
 import type { PlanChange } from '../plan/interaction.ts';
 import type { Plan, Waiting } from '../plan/types.ts';
+import { needsSnapshotFirst } from '../plan/upgrade-snapshot.ts';
 import { recordApplied, recordUnchanged } from './applied-record.ts';
 import { addProgress, assertNoStop, createUnfinishedError } from './failures.ts';
 import { pickMembers } from './gather.ts';
@@ -202,6 +203,7 @@ async function apply(run: Run, firstPlan: Plan, touched: Set<string>): Promise<A
 
 /** Runs under the lock, so that two concurrent runs cannot record different cluster tokens. */
 async function begin({ options, members }: Run, plan: Plan): Promise<void> {
+  if (needsSnapshotFirst(options.operation, plan)) await options.saveBeforeUpgrade?.(options, members);
   await options.operation.begin?.(options, members);
   await options.clients?.begin?.();
   await recordDecisions(options, plan);

@@ -44,13 +44,14 @@ export const FEATURES = [...CORE_FEATURES, ...MAINTENANCE_FEATURES];
 
 /**
  * What the features contribute to shared code: kinds of resumable operations, scheduled jobs on the hosts, updates of
- * clients' files, and health checks.
+ * clients' files, the snapshot before an upgrade, and health checks.
  */
 export const FEATURE_HOOKS: FeatureHooks = {
   journalKinds: Object.fromEntries(FEATURES.flatMap(({ journal = {} }) => Object.entries(journal))),
   loadJobs: () => Promise.all(FEATURES.flatMap(({ loadJob }) => loadJob?.() ?? [])),
   createClientUpdater: async (access, operation) =>
     FEATURES.find((each) => each.createClientUpdater)?.createClientUpdater?.(access, operation),
+  saveBeforeUpgrade: async (...args) => (await import('./snapshots/before-upgrade.ts')).saveBeforeUpgrade(...args),
   async createHealthChecks(access) {
     const checks = await Promise.all(FEATURES.map(({ createHealthCheck }) => createHealthCheck?.(access)));
     return checks.flatMap((check) => check ?? []);

@@ -3,7 +3,7 @@
 import { nameProgram } from '../base/program-name.ts';
 import type { RememberedSecrets } from '../ca/remembered-secrets.ts';
 import type { VaultSecrets } from '../ca/vault/secrets.ts';
-import type { ClientUpdater, HostJob, Operation } from '../engine/options.ts';
+import type { ClientUpdater, ConvergeOptions, HostJob, Operation } from '../engine/options.ts';
 import type { FeatureCheck } from '../health/types.ts';
 import type { ConnectOptions } from '../hosts/connect.ts';
 import type { AcceptedSecrets } from '../hosts/prompter.ts';
@@ -67,6 +67,13 @@ export interface FeatureHooks {
   loadJobs(): Promise<HostJob[]>;
   createClientUpdater(access: ClientAccess, operation: Operation): Promise<ClientUpdater | undefined>;
   createHealthChecks(access: HealthAccess): Promise<FeatureCheck[]>;
+  /** @param folder default: next to the cluster's state @returns the snapshot's file */
+  saveBeforeUpgrade(
+    io: CommandIo,
+    run: ConvergeOptions,
+    transports: ReadonlyMap<string, Transport>,
+    folder: string | undefined,
+  ): Promise<string>;
 }
 
 export interface CommandIo {

@@ -106,7 +106,7 @@ export const isMove = ({ allowed }: Run): boolean => allowed.peerUrls === 'profi
 
 export const isPackageUpgrade = ({ allowed }: Run): boolean => allowed.packages === 'upgrade';
 
-/** `upgrade`, from any source. It saves a snapshot before its first change, so its plan need not recommend one. */
+/** `upgrade`, from any source. */
 export const isUpgrade = (run: Run): boolean => run.allowed.upgradesRelease === true || isPackageUpgrade(run);
 
 const changesMemberList = (run: Run): boolean => run.allowed.changesMembers === true || isMove(run);

@@ -4,6 +4,7 @@
  */
 
 import { hostname } from 'node:os';
+import { t } from '../base/language.ts';
 import { quote } from '../base/quote.ts';
 import { createCaSource } from '../ca/source.ts';
 import type { VaultSecrets } from '../ca/vault/secrets.ts';
@@ -42,6 +43,8 @@ export interface ConvergeRequest
   profileName: string;
   /** Applies the saved profile even if another computer has made newer changes. */
   undoNewer?: boolean | undefined;
+  /** Where the data is saved before an upgrade. */
+  snapshotFolder?: string | undefined;
   /** Started by a timer. */
   isUnattended?: boolean;
   /**
@@ -71,6 +74,7 @@ export async function convergeOverSsh(
     if (isAccepted) await recordWithheld(io, state, request.profile, operation.allowed.joining);
     return isAccepted;
   };
+  let snapshotFile: string | undefined;
   const isGivenByPath = !request.profile.stored;
   const options: Omit<ConvergeOptions, 'interaction'> = {
     ...request,
@@ -100,13 +104,18 @@ export async function convergeOverSsh(
     lockOwner: `${io.who.user}@${hostname()} (pid ${io.who.pid})`,
     runId: () => createRunId(io.paths.state, hostname(), io.who.pid),
     record: (decided) => saveResolvedSettings(io, request, decided),
+    async saveBeforeUpgrade(currentRun, transports) {
+      snapshotFile ??= await io.features?.saveBeforeUpgrade(io, currentRun, transports, request.snapshotFolder);
+    },
     now: Date.now,
   };
   // While the run lasts, a mark in the state folder tells other windows about it.
   const mark = { folder: state.folder, command: getResumeCommand(options) };
-  return markRunning(mark, { ...interaction, acceptPlan }, (markingInteraction) =>
+  const result = await markRunning(mark, { ...interaction, acceptPlan }, (markingInteraction) =>
     converge({ ...options, interaction: markingInteraction }),
   );
+  if (snapshotFile === undefined) return result;
+  return { ...result, summary: [...result.summary, t`Pre-upgrade snapshot:`, `  ${snapshotFile}`] };
 }
 
 interface Context extends Required<Pick<ConvergeOptions, 'state' | 'operation' | 'jobs'>> {

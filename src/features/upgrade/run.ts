@@ -1,6 +1,6 @@
-/** `upgrade`: takes a snapshot, then applies another etcd release or package. If a release fails, it rolls back. */
+/** `upgrade`: applies another etcd release or package. If a release fails, it rolls back. */
 
-import { join, posix, resolve } from 'node:path';
+import { posix } from 'node:path';
 import { asWizardError, WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
@@ -28,7 +28,6 @@ import { createOwnFileError } from '../../runner/profile-edit.ts';
 import type { Converge, OperationRequest } from '../../runner/run.ts';
 import { selectRuntime } from '../../runtimes/index.ts';
 import { getBackupRoot } from '../../runtimes/layout.ts';
-import { ClusterState } from '../../state/cluster.ts';
 import { expandHome } from '../../state/paths.ts';
 import { withRelease } from './edit.ts';
 
@@ -40,13 +39,13 @@ export interface UpgradeOptions {
 
 /** @throws WizardError `bad-input` if etcd comes from a pod image or is preinstalled, or the profile is the user's own file */
 export async function buildRequest(
-  io: CommandIo,
+  _io: CommandIo,
   loaded: LoadedProfile,
   reference: string,
   options: UpgradeOptions,
 ): Promise<OperationRequest> {
-  const request = buildUpgradeRequest(loaded, reference, options);
-  return { ...request, around: (converge, run) => runUpgrade(io, { loaded, request, ...options }, converge, run) };
+  const request = { ...buildUpgradeRequest(loaded, reference, options), snapshotFolder: options.snapshots };
+  return { ...request, around: (converge, run) => runUpgrade(loaded, request, converge, run) };
 }
 
 /** The only profile fields that an upgrade applies. Edits of other fields wait for a `replay`. */
@@ -83,8 +82,7 @@ function buildUpgradeRequest(
         : t`The profile marks etcd as preinstalled (etcd.install: present).`,
       next: isPod
         ? [
-            t`Take a snapshot, set etcd.version in the profile and apply it. Members are upgraded one at a time:`,
-            `etcd-wizard snapshot save ${quote(reference)}`,
+            t`Set etcd.version in the profile and apply it. Members are upgraded one at a time:`,
             `etcd-wizard replay ${quote(reference)}`,
           ]
         : [
@@ -112,10 +110,6 @@ function buildUpgradeRequest(
     edit: { apply: edit, when: 'planned' },
   };
 }
-
-/** Where the data is saved before an upgrade. */
-export const getUpgradeFolder = (io: Pick<CommandIo, 'paths'>, cluster: string): string =>
-  join(new ClusterState(io.paths.state, cluster).folder, 'snapshots');
 
 const PACKAGE_HINT = t`Running "sudo apt-get update" on the hosts or upgrading their distribution may provide a newer package.`;
 
@@ -147,22 +141,16 @@ function listPreviousPrograms({ facts, profile, stamp }: PlanInput): Record<stri
 }
 
 async function runUpgrade(
-  io: CommandIo,
-  { loaded, request, snapshots }: { loaded: LoadedProfile; request: UpgradeRequest; snapshots?: string },
+  loaded: LoadedProfile,
+  request: UpgradeRequest,
   converge: Converge,
   run: RunContext,
 ): Promise<RunEnd> {
   const isPackage = request.operation.allowed.packages === 'upgrade';
-  const snapshotFolder = snapshots ?? getUpgradeFolder(io, loaded.profile.name);
-  const destination = {
-    folder: resolve(expandHome(snapshotFolder, io.environment.HOME || undefined)),
-    folderOption: '--snapshots',
-  };
   let snapshotFile: string | undefined;
-  // `begin` runs once a plan is accepted, before any change. A second plan calls it again, and reuses the snapshot.
-  const begin: Operation['begin'] = async (run, transports) => {
-    const { takeSnapshot } = await import('../snapshots/file/take.ts');
-    snapshotFile ??= (await takeSnapshot(run, transports, destination)).file;
+  const emit: RunContext['emit'] = (event) => {
+    if (event.type === 'snapshot') snapshotFile = event.file;
+    run.emit(event);
   };
   // Each host's etcd program before the upgrade, for a rollback.
   let previousPrograms: Record<string, PreviousEtcd> | undefined;
@@ -170,13 +158,13 @@ async function runUpgrade(
     previousPrograms ??= listPreviousPrograms(input);
   };
   try {
-    const upgrade = { ...request, onPlanned, operation: { ...request.operation, begin, headline: describeUpgrade } };
-    const { outcome, summary, plan } = await converge(upgrade, run);
+    const upgrade = { ...request, onPlanned, operation: { ...request.operation, headline: describeUpgrade } };
+    const { outcome, summary, plan } = await converge(upgrade, { ...run, emit });
     if (outcome === 'nothing-to-do' && isPackage) {
       const advice = adviseBetterRelease(loaded.profile, quote(request.profileName), plan);
       return { outcome, summary: [...summary, PACKAGE_HINT, ...advice] };
     }
-    return { outcome, summary: [...summary, ...(snapshotFile ? [t`Pre-upgrade snapshot:`, `  ${snapshotFile}`] : [])] };
+    return { outcome, summary };
   } catch (thrown) {
     const error = asWizardError(thrown);
     // Only a partly applied upgrade to a release is rolled back. Package managers have no way back to the older package.

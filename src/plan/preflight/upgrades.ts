@@ -174,7 +174,7 @@ function adviseOnSteps(cluster: ClusterView, { from, to, source, problem }: Vers
 
 /** Reports a change of minor version that etcd allows. Only authentication on etcd 3.4 can still block it. */
 function checkAllowedChange(cluster: ClusterView, members: Members, { from, to }: VersionChange): Findings {
-  const { input, profileArg } = cluster;
+  const { input } = cluster;
   if (getMinorVersion(from) === getMinorVersion(to)) return [];
   if (compareVersions(to, from) < 0)
     return note('upgrade-undone', members, {
@@ -196,18 +196,14 @@ function checkAllowedChange(cluster: ClusterView, members: Members, { from, to }
     });
   return note('upgrade', members, {
     what: t`${formatList(members, t`goes`, t`go`)} from etcd ${from} to ${to}, one member at a time.`,
-    why: t`Once all members run the new minor version, the only way back is ${canDowngrade(to) ? t`etcd’s downgrade procedure or ` : ''}a snapshot.${isUpgrade(input) ? t` A snapshot is taken before the first member changes.` : ''}`,
-    remedy: [
-      ...(isUpgrade(input)
-        ? []
-        : [t`To take a snapshot before you confirm:`, `etcd-wizard snapshot save ${profileArg}`]),
-      // It is unknown whether authentication is on, so the user has to check.
-      ...(getMinorVersion(from) === '3.4' && input.usesAuth === undefined
+    why: t`Once all members run the new minor version, the only way back is ${canDowngrade(to) ? t`etcd’s downgrade procedure or ` : ''}a snapshot. A snapshot is taken before the first member changes.`,
+    // It is unknown whether authentication is on, so the user has to check.
+    remedy:
+      getMinorVersion(from) === '3.4' && input.usesAuth === undefined
         ? [
             t`Do not confirm if etcd authentication is enabled (auth enable): in that case, etcd has no rolling upgrade from 3.4.`,
           ]
-        : []),
-    ],
+        : [],
     isLoss: true,
   });
 }

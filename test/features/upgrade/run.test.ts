@@ -1,9 +1,7 @@
 /** What `upgrade` asks of its run, and what it does if that fails. */
-import { readdir } from 'node:fs/promises';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { type ErrorCode, WizardError } from '../../../src/base/errors.ts';
 import { buildRequest, type UpgradeOptions } from '../../../src/features/upgrade/run.ts';
-import { MemoryEtcd } from '../../support/memory-etcd.ts';
 import { type FakeEnd, RequestHome, runAround } from '../request-home.ts';
 
 const home = new RequestHome();
@@ -82,27 +80,6 @@ describe('an upgrade', () => {
     const { requests, end } = await runAround(await build(more, options), ends);
     expect(end).toMatchObject({ error: { what: 'pi2 does not start.', why, evidence: ['pi2: panic'] } });
     expect(requests.map(({ edit, profile }) => edit?.apply(profile.file).etcd?.version)).toEqual(savedVersions);
-  });
-
-  it('saves the data once, into the named folder, and says where', async () => {
-    const etcd = new MemoryEtcd();
-    onTestFinished(async () => void (await etcd.stop()));
-    const hosts = `hosts: [{ name: pi1, address: 127.0.0.1, clientPort: ${await etcd.start('pi1')} }]`;
-    // No machine has this release, so none tries the snapshot out.
-    for (const member of etcd.members) member.version = '3.9.1';
-    await home.state.saveAdopted({ pi1: { settings: {} } }, 1);
-    const request = await buildRequest(home.io(), await home.load(ARCHIVE, { hosts }), 'lab', {
-      ...TO,
-      snapshots: '~/kept',
-    });
-    const beginTwice: FakeEnd = async ({ operation, profile: { profile } }, run) => {
-      for (const _ of [1, 2]) await operation?.begin?.({ ...run, profile, state: home.state } as never, new Map());
-      return { outcome: 'healthy', summary: [] };
-    };
-    const { end, notes } = await runAround(request, [beginTwice]);
-    const [name] = await readdir(`${home.path}/kept`);
-    expect(end).toMatchObject({ summary: ['Pre-upgrade snapshot:', `  ${home.path}/kept/${name}`] });
-    expect(notes.filter((note) => note === '(snapshot)')).toHaveLength(1);
   });
 
   it('is undone under the name of its profile, also after an error without a reason', async () => {

@@ -11,7 +11,7 @@ import type { Profile } from '../../../profile/schema.ts';
 import { getSchedule } from '../../../profile/snapshots-schema.ts';
 import { buildConnectOptions, withTransports } from '../../../runner/connect-options.ts';
 import { listKitFolders } from '../../../state/kits.ts';
-import { getUpgradeFolder } from '../../upgrade/run.ts';
+import { getUpgradeFolder } from '../before-upgrade.ts';
 import { type BackupRequest, listCopies } from '../copies/read.ts';
 import { type HostBackups, listOnHost } from './on-hosts.ts';
 
