@@ -5,7 +5,6 @@
  */
 
 import { WizardError } from '../base/errors.ts';
-import { groupBy } from '../base/group.ts';
 import type { Transport } from '../hosts/transport.ts';
 import { TOKEN_FILES } from '../plan/applied/record.ts';
 import type { RevisionDrop, RevisionReading } from '../plan/revision-drop.ts';
@@ -14,7 +13,7 @@ import type { ClusterState } from '../state/cluster.ts';
 import { type HighestRevision, readHighestRevision, saveHighestRevision, toDrop } from '../state/highest-revision.ts';
 import type { Sample } from './types.ts';
 
-/** A single member that has lost its data, or has formed a cluster of its own, does not speak for the cluster. */
+/** The revision that a majority has reached: a single member that has lost its data does not speak for the cluster. */
 export function readRevision(samples: readonly (Sample | undefined)[]): RevisionReading | undefined {
   const voters = samples.filter((sample) => !sample?.isLearner);
   const reads = voters.flatMap((sample) =>
@@ -22,11 +21,10 @@ export function readRevision(samples: readonly (Sample | undefined)[]): Revision
       ? { clusterId: sample.clusterId, revision: sample.revision, at: sample.at }
       : [],
   );
-  const majority = [...groupBy(reads, ({ clusterId }) => clusterId).values()].find(
-    ({ length }) => length > voters.length / 2,
-  );
-  const reading = majority?.toSorted((one, other) => other.revision - one.revision)[Math.floor(voters.length / 2)];
-  return majority && reading && { ...reading, at: Math.min(...majority.map(({ at }) => at)) };
+  const reading = reads.toSorted((one, other) => other.revision - one.revision)[Math.floor(voters.length / 2)];
+  // Hosts that are about to join may serve another cluster, and outnumber the members.
+  if (reading === undefined || reads.some(({ clusterId }) => clusterId !== reading.clusterId)) return undefined;
+  return { ...reading, at: Math.min(...reads.map(({ at }) => at)) };
 }
 
 export interface RevisionCheck {

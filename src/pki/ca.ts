@@ -19,7 +19,7 @@ import { readPrivateKey } from './private-key.ts';
  * that loses power in its first hour would reject its own certificates. For a private CA, longer backdating has no
  * drawback.
  */
-const BACKDATE_MS = DAY_MS;
+export const BACKDATE_MS = DAY_MS;
 
 /** A CA that can sign. The key is a secret: unencrypted PKCS#8 PEM. */
 export interface CaMaterials {

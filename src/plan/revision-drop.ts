@@ -26,7 +26,7 @@ export interface RevisionDrop {
 }
 
 export const describeDrop = ({ from, to, seenAt }: RevisionDrop): string =>
-  t`The cluster went back to revision ${to}, from ${from} at ${formatMoment(new Date(seenAt))}: acknowledged writes are missing.`;
+  t`Writes are missing: the revision fell from ${from} (${formatMoment(new Date(seenAt))}) to ${to}.`;
 
 export const listDropSteps = (profileArg: string): string[] => [
   t`To get the data back, restore the last backup that has it. This lists them:`,

@@ -74,11 +74,12 @@ function withFailures(
   const remarks: string[] = [];
   if (drop)
     remarks.push(
-      t`${describeDrop(drop)} To find a backup to restore: ${command('snapshot list')}. To accept the present data: ${command('replay')}`,
+      t`${describeDrop(drop)} To find a backup to restore: ${command('snapshot list')}`,
+      t`To accept that loss instead: ${command('replay')}`,
     );
   if (returnedHosts.length > 0)
     remarks.push(
-      t`${describeProblem({ problem: 'returned', hosts: returnedHosts })}. Clients that use it get other data. To stop it: ${command('doctor')}`,
+      t`${describeProblem({ problem: 'returned', hosts: returnedHosts })}. Clients may get old data there. To fix that: ${command('doctor')}`,
     );
   if (remarks.length === 0) return health;
   return {

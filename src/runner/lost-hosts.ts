@@ -57,19 +57,23 @@ export async function dialLostHosts(
   }));
   const members = listMembers({ ...profile, addressing: 'ip', hosts }).map(({ name, peerUrl }) => ({ name, peerUrl }));
   // Loading modules during a dial would use up its time.
-  const [{ gatherDials }, isClusterCertificate] = await Promise.all([
+  const [{ gatherDials }, { BACKDATE_MS }, isClusterCertificate] = await Promise.all([
     import('../doctor/gather/dials.ts'),
+    import('../pki/ca.ts'),
     createCertificateTest(await state.read()),
   ]);
   const timeouts = { connect: connectMs, tls: HANDSHAKE_MS, request: HANDSHAKE_MS };
   const dials = await gatherDials({ members, credentials: {}, via, timeouts, signal }).catch(() => []);
+  const backdateMs = profile.ca.source === 'self-signed' ? BACKDATE_MS : 0;
   return lostHosts.map((host) => {
     const hostDials = dials.filter(({ to }) => to === host.name);
     return {
       ...host,
       // `stage` is where a dial ended. Anything past TCP means that the peer port is open.
       hasEtcd: hostDials.some(({ stage }) => stage !== 'tcp'),
-      isOldMember: hostDials.some(({ chain }) => isClusterCertificate(chain) && isOldCertificate(chain, host, profile)),
+      isOldMember: hostDials.some(
+        ({ chain }) => isClusterCertificate(chain) && isOldCertificate(chain, host, profile, backdateMs),
+      ),
     };
   });
 }
@@ -95,7 +99,8 @@ function isOldCertificate(
   [leaf]: readonly CertificateInfo[],
   { name, address, since = 0 }: LostHost,
   profile: Profile,
+  backdateMs: number,
 ): boolean {
-  if (leaf === undefined || (leaf.notBefore > since && !profile.ca.vault?.renewOnHosts)) return false;
+  if (leaf === undefined || (leaf.notBefore + backdateMs > since && !profile.ca.vault?.renewOnHosts)) return false;
   return hasOwnAuthority(profile) || leaf.commonName === name || leaf.ipAddresses.includes(address);
 }

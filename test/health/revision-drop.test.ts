@@ -70,6 +70,17 @@ describe('a cluster that has gone back in revision', () => {
     expect(await readProfileStatus(io, profile, io.signal)).toMatchObject({ state: 'degraded' });
   });
 
+  it('is led to the last backup from before the fall', async () => {
+    await checkHealth(50);
+    const [good, emptied] = [
+      await cluster.saveBackup({ revision: 45 }),
+      await cluster.saveBackup({ revision: 9 }, { day: 2 }),
+    ];
+    expect(await cluster.show('snapshot list lab')).toContain(`restore lab ${cluster.nameWords(emptied)}`);
+    await checkHealth(20);
+    expect(await cluster.show('snapshot list lab')).toContain(`restore lab ${cluster.nameWords(good)}`);
+  });
+
   it('is healthy after a restore', async () => {
     await checkHealth(50);
     await checkHealth(20);
@@ -131,7 +142,8 @@ it.each<[string, Partial<Sample>[], number | undefined]>([
   ['one member that is behind', [{ revision: 50 }, { revision: 3 }, { revision: 51 }], 50],
   ['one member that is ahead', [{ revision: 50 }, { revision: 3 }, { revision: 3 }], 3],
   ['one member without a quorum read', [{ revision: 50 }, {}, { revision: 50 }], 50],
-  ['a member in a cluster of its own', [{ revision: 1, clusterId: '8' }, {}, { revision: 50 }], undefined],
+  ['a member in a cluster of its own', [{ revision: 1, clusterId: '8' }, {}, {}], undefined],
+  ['hosts that serve another cluster', [{ revision: 50, clusterId: '8' }, { revision: 3 }, { revision: 3 }], undefined],
   ['a learner', [{ revision: 50 }, { isLearner: true }], 50],
 ])('the cluster’s revision is the majority’s, with %s', (_, fields, revision) => {
   const samples = fields.map((each) => ({ clusterId: '7', at: 0, ...each }) as Sample);
