@@ -100,6 +100,7 @@ const PURE = [
   'src/terminal/width.ts',
   'src/base/key-notice.ts',
   'src/hosts/service-commands.ts',
+  'src/hosts/mount-commands.ts',
   ...['directives', 'openrc', 'run-command', 'static-pod', 'systemd'].map((part) => `src/hosts/discovery/${part}.ts`),
   ...[
     'alerts/plan',

@@ -135,7 +135,7 @@ describe('members whose units wait for their disks', () => {
     );
     const recovery = (await run('replay lab', 1)).next.find((each) => each.startsWith(operation)) ?? '';
     expect((await run(recovery.replace('FILE', snapshot))).findings).toContain('data-unread');
-    expect(readUnit('pi2')).toContain('ReadWritePaths=/srv/etcd');
+    expect(readUnit('pi2')).toMatch(/^ReadWritePaths=.*\/srv\/etcd\b/m);
     await run('plan lab');
   });
 

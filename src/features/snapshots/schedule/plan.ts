@@ -25,6 +25,7 @@ import {
   explainMissingCopies,
   knowsCopySecrets,
 } from '../copies/plan.ts';
+import { checkBackupDisks } from './disks.ts';
 import { findSnapshotFailure } from './failure.ts';
 
 declare module '../../../plan/types.ts' {
@@ -158,7 +159,7 @@ export const SNAPSHOT_PLAN: JobPlan = {
     if (!snapshots?.copies || lacksCopies) return [];
     return parseCopyPlace(snapshots.copies.to)?.kind === 'ssh' ? ['restic', 'ssh'] : ['restic'];
   },
-  check: (cluster) => [checkHostSnapshots(cluster), checkHostCopies(cluster)],
+  check: (cluster) => [checkBackupDisks(cluster), checkHostSnapshots(cluster), checkHostCopies(cluster)],
   plan: planHostSnapshots,
   planRemoval,
 };

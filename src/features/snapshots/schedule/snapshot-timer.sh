@@ -63,7 +63,7 @@ fi
 
 allow_writes "$folder"
 # On the system's disk the folder is made only once: it may stand for a disk that was mounted by hand.
-if [ -n "$is_new" ] || { [ "$disk" != / ] && [ ! -d "$folder" ]; }; then
+if [ -n "$is_new" ] || { [ "$disk" != / ] && [ "$disk_type" != tmpfs ] && [ ! -d "$folder" ]; }; then
   ## The subshell has a `fail` of its own, so that the reason is captured and reported only once.
   said=$(fail() { printf '%s\n' "$1"; exit 1; }; enter_or_create "$folder" 077 2>&1) || fail "$folder cannot be made: $said"
 fi

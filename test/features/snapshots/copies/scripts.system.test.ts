@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { appendFile, chmod, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { userInfo } from 'node:os';
 import { basename, join } from 'node:path';
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { SNAPSHOTS } from '../../../../src/etcd/host-timers.ts';
 import { readCopyResult } from '../../../../src/features/snapshots/copies/failure.ts';
 import { COPY_SCRIPT, READ_COPIES } from '../../../../src/features/snapshots/copies/scripts.ts';
@@ -215,7 +215,10 @@ describe.each(versions)('the restic of %s', { timeout: 60_000 }, (_, programs) =
     });
 
     it('to no folder on the system’s disk, although the snapshots are on another', async () => {
-      await setUp(at('backups'));
+      // /tmp may be a file system of its own.
+      const to = await mkdtemp('/var/tmp/etcd-wizard-');
+      onTestFinished(() => rm(to, { recursive: true }));
+      await setUp(to);
       await appendFile(at('snapshots/settings'), `folder=${disk}\n`);
       await save(500_000);
       expect(await copy('begin')).toMatchObject({ code: 0 });

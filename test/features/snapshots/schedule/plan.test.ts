@@ -260,3 +260,28 @@ key=/etc/etcd/ssl/client-key.pem
     });
   });
 });
+
+describe('a disk in /etc/fstab that is not mounted', () => {
+  const BACKUPS = { directory: '/mnt/usb' };
+  const COPIED = { copies: { to: '/mnt/usb' } };
+  const ALL = ['pi1', 'pi2', 'pi3'];
+
+  it.each<[string, object, { isScheduling?: true; mountedOn?: string[]; idle?: string[] }, string[]]>([
+    ['stops "snapshot schedule" if it is for backups', BACKUPS, { isScheduling: true }, [`stop ${ALL}`]],
+    ['names only the hosts without it', BACKUPS, { isScheduling: true, mountedOn: ['pi1'] }, ['stop pi2,pi3']],
+    ['stops nothing once it is mounted', BACKUPS, { isScheduling: true, mountedOn: ALL }, []],
+    ['stops no other run', BACKUPS, {}, [`warn ${ALL}`]],
+    ['is left to the host if it is an automount disk', BACKUPS, { isScheduling: true, idle: ['/mnt/usb'] }, []],
+    ['stops "snapshot schedule" if it is for copies', COPIED, { isScheduling: true }, [`stop ${ALL}`]],
+    ['is needed on only one host for copies', COPIED, { isScheduling: true, mountedOn: ['pi3'] }, []],
+  ])('%s', (_title, settings, { isScheduling, mountedOn = [], idle = [] }, expected) => {
+    const world = healthyWorld({ snapshots: settings });
+    if (isScheduling) world.input.allowed = { requiresBackups: true };
+    for (const facts of world.input.facts) {
+      const mounted = mountedOn.includes(facts.host) ? ['/', '/mnt/usb'] : ['/'];
+      facts.mountPoints = { mounted, inFstab: ['/mnt/usb'], idle };
+    }
+    const findings = plan(world).findings.filter(({ id }) => id === 'folder-disk-missing');
+    expect(findings.map(({ severity, hosts }) => `${severity} ${hosts}`)).toEqual(expected);
+  });
+});
