@@ -14,7 +14,7 @@ const BY_HAND = fileURLToPath(new URL('../../bench/by-hand.sh', import.meta.url)
 const PEAK_MEMORY = fileURLToPath(new URL('../../bench/peak-memory.cjs', import.meta.url));
 
 async function replay({ lab, wizard }: Setup, cli?: string): Promise<Run> {
-  return wizard(['replay', await lab.controller.profile(), '--yes', '--json'], 0, cli);
+  return wizard(['replay', await lab.controller.profile({ snapshots: {} }), '--yes', '--json'], 0, cli);
 }
 
 async function byHand({ lab, sshConfig, exec }: Setup, until: 'prepared' | 'healthy' = 'healthy'): Promise<Run> {
@@ -66,7 +66,7 @@ export async function defaultPath(runs: number, { isPiLike = false }: SetupOptio
       });
   let peakKb = 0;
   const install = async ({ lab, exec }: Setup, cli = CLI) => {
-    const profile = await lab.controller.profile({ etcd: { install: 'archive', version } });
+    const profile = await lab.controller.profile({ etcd: { install: 'archive', version }, snapshots: {} });
     const result = await exec([process.execPath, '-r', PEAK_MEMORY, cli, 'replay', profile, '--yes', '--json']);
     if (cli === CLI) peakKb = Math.max(peakKb, Number(/^VmHWM:\s*(\d+)/m.exec(result.stderr)?.[1]));
     return result;

@@ -38,7 +38,7 @@ async function measurePane(pane: Pty, seconds: number) {
 export const healthPane = (seconds: number): Promise<Row[]> =>
   withSetup({ hosts: 5 }, async ({ lab, wizard }) => {
     const released = await findPrevious();
-    const profile = await lab.controller.profile();
+    const profile = await lab.controller.profile({ snapshots: {} });
     await wizard(['replay', profile, '--yes']);
     const [present, previous] = await Promise.all([
       measurePane(openPane(lab, profile), seconds),

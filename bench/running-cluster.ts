@@ -9,7 +9,7 @@ import { type SetupOptions, withSetup } from './setup.ts';
 
 export const runningCluster = (runs: number, { isPiLike = false }: SetupOptions = {}): Promise<Row[]> =>
   withSetup({ isPiLike }, async ({ lab, wizard, onHosts }) => {
-    const profile = await lab.controller.profile();
+    const profile = await lab.controller.profile({ snapshots: {} });
     await wizard(['replay', profile, '--yes']);
     const released = await findPrevious();
     const replay = (cli?: string) => async () => {

@@ -18,4 +18,9 @@ await testChanges({
   '53b894f8': [ROTATE_CA, RESTORE, UNINSTALL],
   '27814d65': [ROTATE_CA, RESTORE, UNINSTALL],
   cb621e9b: [RESTORE, UNINSTALL],
+  f07bf974: [
+    { command: 'member replace homelab pi3 --address pi@10.77.0.14', killedAt: 10, named: 'member add homelab pi3' },
+    RESTORE,
+    ROTATE_CA,
+  ],
 });

@@ -196,7 +196,7 @@ const released = await findRelease(VERSION_1_7);
 it.runIf(released)('a replay gives members of 1.7.0 the start check without restarting them', { timeout }, async () => {
   const lab = await Lab.start({ etcd: '3.6', init: ['systemd', 'openrc', 'systemd'] });
   try {
-    const profile = await lab.controller.profile({}, { user: 'pat' });
+    const profile = await lab.controller.profile({ snapshots: undefined }, { user: 'pat' });
     const built = await lab.run(['replay', profile, '--yes'], { env, cli: released });
     expect(built.code, built.stdout + built.stderr).toBe(0);
     const listProcesses = () => Promise.all(lab.hosts.map((host) => host.sh('pgrep -x etcd')));
