@@ -43,7 +43,7 @@ async function apply(ids: string[], { fails = [], atOnce, interrupts, journalRef
   const actions = ids.map((id) => ({ id, kind: id.split(':')[0], host: id.split(':')[1], commands: [`do ${id}`] }));
   const context = {
     profile: profileOf({ hosts }),
-    plan: { state: 'stopped', actions },
+    plan: { state: 'stopped', actions, resolved: { versions: {} } },
     operation: { allowed: {}, steps: { mend } },
     takeOver: [],
     transports: new Map(hosts.map(({ name }) => [name, fakeTransport(name, () => ({}))])),
@@ -104,7 +104,8 @@ describe('the course of steps', () => {
       return { id, kind, host, round: round && Number(round), commands: [], files: [], leaves: [] };
     });
     await applyPlan({
-      plan: { state, actions },
+      // The fake hosts have no members to check at the end of a finished plan.
+      plan: { state, actions, unfinished: true },
       operation: {
         steps: Object.fromEntries(actions.map(({ kind }) => [kind, step])),
         beforeRound: async (_: unknown, round: number) => void course.push(`(${round})`),
@@ -144,7 +145,7 @@ it.each([
   );
   const context = {
     profile: profileOf({ hosts }),
-    plan: { state: 'stopped', actions },
+    plan: { state: 'stopped', actions, resolved: { versions: {} } },
     operation: { allowed: {}, steps: { mend: (_: unknown, { host }: { host: string }) => note(`mend ${host}`) } },
     takeOver: [],
     transports: new Map(hosts.map(({ name }) => [name, fakeTransport(name, () => ({}))])),

@@ -47,7 +47,7 @@ async function perform(
   const context = {
     profile: profileOf({ hosts }),
     profileArg: 'lab',
-    plan: { actions: [] },
+    plan: { actions: [], resolved: { versions: {} } },
     transports: new Map([['pi2', host]]),
     service: { start: async () => void calls.push('start') },
     operation: REPLAY,
