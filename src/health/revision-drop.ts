@@ -74,8 +74,9 @@ export async function findRevisionDrop(
 const isOutdated = (reading: RevisionReading, saved: HighestRevision | undefined): boolean =>
   saved !== undefined && reading.at < saved.at && saved.at <= Date.now();
 
+/** The state comes first: a restore verifies the cluster with a profile that still has the token from before. */
 const readOwnToken = async (profile: Profile, state: ClusterState): Promise<string | undefined> =>
-  profile.etcd.token ?? (await state.read().catch(() => undefined))?.resolved?.token;
+  (await state.read().catch(() => undefined))?.resolved?.token ?? profile.etcd.token;
 
 const READ_TOKEN = 'grep -hiE "initial.cluster.token" -- "$@" 2>/dev/null';
 const READ_TOKEN_MS = 5000;

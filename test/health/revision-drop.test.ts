@@ -81,7 +81,7 @@ describe('a cluster that has gone back in revision', () => {
     expect(await cluster.show('snapshot list lab')).toContain(`restore lab ${cluster.nameWords(good)}`);
   });
 
-  it('is healthy after a restore', async () => {
+  it('is healthy after a restore, until it falls again', async () => {
     await checkHealth(50);
     await checkHealth(20);
     const restored = await cluster.try(
@@ -90,6 +90,8 @@ describe('a cluster that has gone back in revision', () => {
     expect(restored.code).toBe(0);
     expect(restored.findings).not.toContain(ID);
     expect(await checkHealth(20)).toEqual(HEALTHY);
+    setHostsToken((await cluster.state.read()).resolved?.token);
+    expect(await checkHealth(2, 8n)).toMatchObject({ code: 3 });
   });
 
   variant('is healthy after an uninstall and a new setup', async () => {

@@ -136,7 +136,8 @@ it('fails health after a restore by hand, until a restore or a replay', { timeou
   expect(finding.id).toBe('revision-went-back');
   // The newest backup has the wrong data.
   await save();
-  const list = await runWizard(lab, finding.fix.commands[0].replace('etcd-wizard ', ''));
+  // The lab’s cluster has no scheduled backups, which the exit code reports.
+  const list = await runWizard(lab, finding.fix.commands[0].replace('etcd-wizard ', ''), 65);
   await run(`${/snapshot restore .*/.exec(list)?.[0]} --over homelab --yes`);
   expect(await listMissing()).toEqual([]);
 
