@@ -36,7 +36,7 @@ export async function keepVoters(
   hostsToStart?: readonly string[],
 ): Promise<void> {
   const { plan, operation, signal, transports } = context;
-  if (plan.state === 'new' || isRestore(operation) || context.embedded || hostsToStart?.length === 0) return;
+  if (hostsToStart?.length === 0 || plan.state === 'new' || isRestore(operation) || context.embedded) return;
   const target = await getTarget();
   const cluster = await observeCluster({ ...target, signal });
   const { serving = [], versions = {} } = cluster ?? {};
