@@ -133,7 +133,9 @@ it.each([
   ['together if they have none', 0, true, 'mend m1, mend m2'],
   ['together if none was running', 1, false, 'mend m1, mend m2'],
 ])('a plan that saw no quorum restarts %s', async (_, leader, wasRunning, expected) => {
-  const { servers } = await serveChanging([{ leader }, { leader }, { leader }]);
+  // On 3.6, a restart would wait for a Raft snapshot that these fakes never write.
+  const member = { leader, version: '3.7.5' };
+  const { servers } = await serveChanging([member, member, member]);
   const hosts = nameHosts(servers);
   const course: string[] = [];
   const note = async (text: string) => {
