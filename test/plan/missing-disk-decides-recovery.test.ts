@@ -149,6 +149,14 @@ describe('the advice for a missing disk', () => {
     expect(listHostCommands(loseDisks('pi2'))).toEqual([`mount ${DISK}`]);
   });
 
+  it('stops a restore over a member that runs below the mount point, and has no command that mounts', () => {
+    const world = healthyWorld();
+    unmount(world, 'pi2', DISK);
+    world.input.allowed = { newToken: 'new-token' };
+    expect(brief(checkDataDisks(buildClusterView(world.input)))).toBe('stop disk-missing pi2');
+    expect(listHostCommands(world)).toEqual([]);
+  });
+
   it('leaves an automount disk to systemd', () => {
     const world = loseDisks('pi2');
     factsOf(world, 'pi2').mountPoints = { mounted: ['/'], inFstab: [DISK], idle: [DISK] };

@@ -173,9 +173,9 @@ export function describeMisplacedData(cluster: ClusterView, problem: DiskProblem
       adviseRetiringDisk(problem, awaitingViews[0]),
     ],
   };
-  // A member whose service waits for the disk would not come back from a restart.
-  const canRestart = contents === 'running-data' && awaitingViews.length === 0;
-  return canRestart
+  // A member whose service waits for the disk would not come back from a restart, and a restore writes new data.
+  const staysAsItIs = awaitingViews.length === 0 && views.every(({ process }) => process !== undefined);
+  return contents === 'running-data' && staysAsItIs
     ? warn('data-under-mount-point', views, { ...text, isLoss: true })
     : stop(DISK_MISSING, views, text);
 }

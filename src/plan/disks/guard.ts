@@ -35,7 +35,9 @@ function findProblem(cluster: ClusterView, view: HostView): DiskProblem | undefi
 
 function classifyContents(view: HostView, missing: readonly MissingDisk[]): DiskProblem['contents'] {
   // `isOurs`: the host has this cluster's configuration or certificates.
-  const { isOurs, process, facts, layout } = view;
+  const { isOurs, facts, layout } = view;
+  // To a restore, the running member is another cluster's.
+  const process = view.process ?? facts.etcdProcesses.find(({ dataDir }) => dataDir === layout.dataDir);
   // A "former" folder is in the host's configuration, but no longer in the profile.
   const isDataDirChanging = isOurs && listFormerFolders(view).length > 0;
   if (isDataDirChanging) return 'data-elsewhere';
