@@ -34,7 +34,10 @@ async function measure(runs: number, { lab, wizard, onHosts }: Setup): Promise<R
   await Promise.all(lab.hosts.map((host) => host.sh(`sed -i '1i sleep ${DELAY_S}' /home/pi/.bashrc`)));
   const plan = (count: number, cli?: string) => async () => {
     const hosts = lab.hosts.slice(0, count).map(({ name, address }) => ({ name, address, ssh: { user: 'pi' } }));
-    const profile = await lab.controller.profile({ name: `hosts${count}`, hosts, snapshots: {} }, { file: `hosts${count}.yaml` });
+    const profile = await lab.controller.profile(
+      { name: `hosts${count}`, hosts, snapshots: {} },
+      { file: `hosts${count}.yaml` },
+    );
     return wizard(['plan', profile, '--json'], 2, cli);
   };
   const { few, many, previous, fewLogins, manyLogins } = await alternate(runs, {

@@ -1,6 +1,8 @@
 /** The combinations of release and killed change that `released-changes.test.ts` leaves out. */
 import { RESTORE, ROTATE_CA, testChanges, UNINSTALL } from './released-changes.ts';
 
+const REPLACE = 'member replace homelab pi3 --address pi@10.77.0.14';
+
 await testChanges({
   '34db9607': [
     { command: 'member replace homelab pi3 --address pi@10.77.0.14', killedAt: 10, named: 'member add homelab pi3' },
@@ -18,9 +20,5 @@ await testChanges({
   '53b894f8': [ROTATE_CA, RESTORE, UNINSTALL],
   '27814d65': [ROTATE_CA, RESTORE, UNINSTALL],
   cb621e9b: [RESTORE, UNINSTALL],
-  f07bf974: [
-    { command: 'member replace homelab pi3 --address pi@10.77.0.14', killedAt: 10, named: 'member add homelab pi3' },
-    RESTORE,
-    ROTATE_CA,
-  ],
+  f07bf974: [{ command: REPLACE, killedAt: 10, named: REPLACE }, RESTORE, ROTATE_CA],
 });
