@@ -17,7 +17,7 @@ const DISK_FILE = '.etcd-wizard.disk';
 
 export const getDiskFile = (disk: string): string => `${disk}/${DISK_FILE}`;
 
-/** Only plain mount points are guarded, because paths from hosts end up in files that root runs. */
+/** Only plain mount points are awaited, because paths from hosts end up in files that root runs. */
 export const isPlainPath = (path: string): boolean => /^(\/[\w.@+-]+)+$/.test(path);
 
 /** systemd's name of a mount point, as systemd-escape(1) makes it. */
