@@ -3,6 +3,9 @@
  * tasks.
  */
 
+import { posix } from 'node:path';
+import { START_CHECK_FILE } from '../../../../runtimes/start-check/index.ts';
+
 export const CONFIGURATION = `[defaults]
 inventory = inventory.yml
 
@@ -161,6 +164,22 @@ ${hasRevocations ? REVOCATIONS : ''}# The folder has links, so that all files be
     group: root
     mode: "0644"
   notify: Restart etcd
+
+- name: Keep the folder of the start check
+  ansible.builtin.file:
+    path: ${posix.dirname(START_CHECK_FILE)}
+    state: directory
+    owner: root
+    group: root
+    mode: "0755"
+
+- name: Keep the start check
+  ansible.builtin.copy:
+    src: start-check-{{ inventory_hostname }}.sh
+    dest: ${START_CHECK_FILE}
+    owner: root
+    group: root
+    mode: "0644"
 
 - name: Keep the unit
   ansible.builtin.template:

@@ -14,6 +14,7 @@ import { getRevocations } from '../../../../plan/revocation.ts';
 import type { ClusterView, HostView } from '../../../../plan/view.ts';
 import type { KeyAlgorithm, ProfileHost } from '../../../../profile/schema.ts';
 import type { Layout } from '../../../../runtimes/layout.ts';
+import { START_CHECK_FILE } from '../../../../runtimes/start-check/index.ts';
 import { CONFIGURATION, HANDLERS, PLAYBOOK, RENEWAL, RENEWAL_TASKS, renderTasks } from './plays.ts';
 import { renderReadme } from './readme.ts';
 import { createTemplate, hasJinja } from './template.ts';
@@ -32,11 +33,10 @@ type Variables = Record<string, unknown>;
 export function renderAnsible(cluster: ClusterView, caPaths: CaPaths): Record<string, string | Buffer> {
   const { hosts } = cluster;
   const { profile } = cluster.input;
-  const fileTextsByHost = hosts.map((view) => renderMemberFiles(cluster, view).files.map(({ text }) => text));
-  // Each member's first file is its etcd.conf, and the second its systemd unit.
-  const [settingsTemplate, unitTemplate] = [0, 1].map((index) =>
-    createTemplate(fileTextsByHost.map((files) => files[index] ?? '')),
-  );
+  const renderFile = (view: HostView, path: string | undefined) =>
+    renderMemberFiles(cluster, view).files.find((file) => file.path === path)?.text ?? '';
+  const settingsTemplate = createTemplate(hosts.map((view) => renderFile(view, view.layout.confFile)));
+  const unitTemplate = createTemplate(hosts.map((view) => renderFile(view, view.layout.unitFile)));
   const renews = Object.keys(caPaths).length > 0;
   const variables = hosts.map((view) => ({
     ...listVariables(view),
@@ -49,8 +49,8 @@ export function renderAnsible(cluster: ClusterView, caPaths: CaPaths): Record<st
       {
         ...listConnection(host),
         etcd_client_url: member.clientUrl,
-        ...settingsTemplate?.values[index],
-        ...unitTemplate?.values[index],
+        ...settingsTemplate.values[index],
+        ...unitTemplate.values[index],
         ...hostVariables[index],
       },
     ]),
@@ -69,8 +69,11 @@ export function renderAnsible(cluster: ClusterView, caPaths: CaPaths): Record<st
     'group_vars/etcd_members.yml': `---\n${toYaml(common)}${renews ? renderRenewalVariables(cluster, caPaths) : ''}`,
     [`${ROLE}/tasks/main.yml`]: renderTasks(hasRevocations),
     [`${ROLE}/handlers/main.yml`]: HANDLERS,
-    [`${ROLE}/templates/etcd.conf.j2`]: settingsTemplate?.text ?? '',
-    [`${ROLE}/templates/etcd.service.j2`]: unitTemplate?.text ?? '',
+    [`${ROLE}/templates/etcd.conf.j2`]: settingsTemplate.text,
+    [`${ROLE}/templates/etcd.service.j2`]: unitTemplate.text,
+    ...Object.fromEntries(
+      hosts.map((view) => [`${ROLE}/files/start-check-${view.name}.sh`, renderFile(view, START_CHECK_FILE)]),
+    ),
     ...Object.fromEntries(
       trustedCaFiles.map((path) => [
         `${ROLE}/files/${posix.basename(path)}`,

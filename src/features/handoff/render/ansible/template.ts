@@ -32,12 +32,13 @@ const escapeJinja = (text: string): string => text.replace(/\{[{%#]/g, (mark) =>
 const toVariable = (name: string): string =>
   `etcd_${name.replace(/^ETCD_/, '').replace(/([a-z])(?=[A-Z])/g, '$1_')}`.toLowerCase();
 
-/** @returns the settings by name, and as `rest` the text after the last one */
+/** @returns the settings by name, with a number if a unit repeats it, and as `rest` the text after the last one */
 function parseSettings(text: string): { settings: Map<string, Setting>; rest: string } {
   const settings = new Map<string, Setting>();
   let end = 0;
   for (const [whole, before = '', name = '', quote = '', value = ''] of text.matchAll(SETTINGS)) {
-    settings.set(name, { name, before, quote, value });
+    const repeats = [...settings.values()].filter((each) => each.name === name).length;
+    settings.set(repeats === 0 ? name : `${name}_${repeats + 1}`, { name, before, quote, value });
     end += whole.length;
   }
   return { settings, rest: text.slice(end) };
@@ -65,7 +66,7 @@ export function createTemplate(texts: readonly string[]): Template {
     const [first] = settingByHost.filter((each) => each !== undefined);
     if (first === undefined) return '';
     const { before, quote } = first;
-    const start = `${escapeJinja(before)}${name}=${quote}`;
+    const start = `${escapeJinja(before)}${first.name}=${quote}`;
     if (settingByHost.every((each) => each?.value === first.value))
       return `${start}${escapeJinja(first.value)}${quote}\n`;
     const variable = toVariable(name);

@@ -3,13 +3,16 @@ import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { renderAnsible } from '../../../../../src/features/handoff/render/ansible/render.ts';
 import { parseCrl } from '../../../../../src/pki/crl.ts';
+import { planCluster } from '../../../../../src/plan/plan.ts';
 import { buildClusterView } from '../../../../../src/plan/view.ts';
-import { factsOf, healthyWorld } from '../../../../plan/fixtures.ts';
+import { carryOut, factsOf, healthyWorld, mountData } from '../../../../plan/fixtures.ts';
 import { complete, revoke } from '../../../../plan/revoked.ts';
 
 const CAS = { client: { certificate: '/state/ca.pem', key: '/state/ca-key.pem' } };
-const render = (changes: Record<string, unknown> = {}, cas = CAS) => {
-  const world = healthyWorld(changes);
+const render = (changes: Record<string, unknown> = {}, cas = CAS, disk = '/') => {
+  const world = mountData(healthyWorld(changes), disk);
+  const plan = planCluster(world.input);
+  carryOut(world, plan, plan.actions);
   const files = renderAnsible(buildClusterView(world.input), cas);
   const read = (path: string) => files[path]?.toString() ?? expect.fail(`no ${path}`);
   const { hosts } = parse(read('inventory.yml'), { logLevel: 'silent' }).etcd_members;
@@ -21,12 +24,15 @@ describe('renderAnsible', () => {
   it('exports the files of the text file', async () => {
     const { files } = render();
     // The next test compares the templates with what a replay writes.
-    const texts = Object.entries(files).map(([path, text]) => `=== ${path}\n${path.endsWith('.j2') ? '' : text}`);
+    const texts = Object.entries(files).map(([path, text]) => `=== ${path}\n${/\.(?:j2|sh)$/.test(path) ? '' : text}`);
     await expect(texts.join('\n')).toMatchFileSnapshot('folder.txt');
   });
 
-  it('gives each member the settings and the unit that a replay writes', () => {
-    const { world, read, hosts } = render({ etcd: { extraArgs: { 'log-outputs': 'stderr,{{ 7 * 7 }}' } } });
+  it.each(['/', '/var/lib/etcd'])('gives each member the files that a replay writes, with its data on %s', (disk) => {
+    const { world, read, hosts } = render({ etcd: { extraArgs: { 'log-outputs': 'stderr,{{ 7 * 7 }}' } } }, CAS, disk);
+    expect(read('roles/etcd/files/start-check-pi2.sh')).toBe(
+      factsOf(world, 'pi2').files['/etc/etcd-wizard/start-check.sh']?.content,
+    );
     for (const [name, variables] of Object.entries<Record<string, string>>(hosts))
       for (const [template, path] of [
         ['etcd.conf', '/etc/etcd/etcd.conf'],
