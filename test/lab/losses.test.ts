@@ -6,7 +6,7 @@ import { splitPlan } from '../../src/plan/losses.ts';
 import { must, sleep, waitFor } from '../setup/process.ts';
 import type { Host } from './host.ts';
 import { Lab } from './lab.ts';
-import { askMember, switchOff, switchOn } from './neglect.ts';
+import { askMember, switchOff, switchOnWithoutAnswer } from './neglect.ts';
 import { buildCluster, runWizard } from './paste.ts';
 
 const timeout = 900_000;
@@ -170,7 +170,7 @@ it('counts the writes that lost hosts accepted after their return', { timeout },
   await Promise.all(lost.map(switchOff));
   const rescued = await run(`${RESCUE} --yes`);
   expect(Object.keys(rescued)).toEqual(['last-writes', 'hosts-left-out', 'second-cluster']);
-  await Promise.all(lost.map(switchOn));
+  await switchOnWithoutAnswer(lost, lab.host(0));
   await write(lab.host(1), 10);
   // The rescued cluster gets the higher revision.
   await write(lab.host(0), 15);

@@ -3,7 +3,7 @@ import { appendFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect } from 'vitest';
-import { must } from '../setup/process.ts';
+import { must, waitFor } from '../setup/process.ts';
 import type { Controller, ProfileOverrides } from './controller.ts';
 import { ageCas, ageClient, ageHost } from './expire.ts';
 import type { Host } from './host.ts';
@@ -84,6 +84,14 @@ export async function switchOff(host: Host): Promise<void> {
 export async function switchOn(host: Host): Promise<void> {
   await must('ip', ['-n', host.ns, 'link', 'set', 'eth0', 'up']);
   await host.boot();
+}
+
+/** Boots lost hosts while the survivor's cable is pulled, so that their start check gets no answer. */
+export async function switchOnWithoutAnswer(hosts: readonly Host[], survivor: Host): Promise<void> {
+  await must('ip', ['-n', survivor.ns, 'link', 'set', 'eth0', 'down']);
+  await Promise.all(hosts.map(switchOn));
+  for (const host of hosts) await waitFor('its etcd', async () => (await host.exec('pgrep -x etcd')).code === 0, 60_000);
+  await must('ip', ['-n', survivor.ns, 'link', 'set', 'eth0', 'up']);
 }
 
 /** The real etcdctl, with the host's own certificate. */

@@ -7,7 +7,7 @@ import { ClusterState } from '../../src/state/cluster.ts';
 import { must, sleep, waitFor } from '../setup/process.ts';
 import type { Host } from './host.ts';
 import { Lab } from './lab.ts';
-import { askMember, env, switchOff, switchOn } from './neglect.ts';
+import { askMember, env, switchOff, switchOn, switchOnWithoutAnswer } from './neglect.ts';
 import { buildCluster, listSshCommands, pasteCommand, runWizard } from './paste.ts';
 import { findRelease, VERSION_1_4 } from './releases.ts';
 import { Screen } from './screen.ts';
@@ -89,7 +89,7 @@ it.each([
   await Promise.all(others.map(switchOff));
   await interrupt(isReached);
   if (isReached === isExchanging) await survivor.sh('systemctl disable --now etcd');
-  await Promise.all(others.map(switchOn));
+  await switchOnWithoutAnswer(others, survivor);
   await writeOnOthers();
 
   await follow(await expectRefusal('rescue homelab --yes'));

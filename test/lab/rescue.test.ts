@@ -1,7 +1,7 @@
 /** Two of three hosts are gone, and the third has rebooted. */
 import { expect, it } from 'vitest';
 import { waitFor } from '../setup/process.ts';
-import { askMember, env, switchOff, switchOn } from './neglect.ts';
+import { askMember, env, switchOnWithoutAnswer } from './neglect.ts';
 import { expectOutcome } from './outcome.ts';
 import { runOn, servesAll, survive, write } from './worst-day.ts';
 
@@ -15,12 +15,8 @@ it(
         const refused = await expectOutcome(lab, 'rescue homelab --yes', 1);
         expect(refused).toMatchObject({ error: { code: 'preflight' }, next: ['etcd-wizard doctor homelab --fix'] });
 
-        // With the survivor off, their start check gets no answer.
-        await switchOff(lab.host(0));
-        await Promise.all(lab.hosts.slice(1).map(switchOn));
+        await switchOnWithoutAnswer(lab.hosts.slice(1), lab.host(0));
         await waitFor('a second cluster', async () => (await askMember(lab.host(1), 'put second x')).includes('OK'));
-        await switchOn(lab.host(0));
-        await waitFor('the survivor', () => servesAll(lab.host(0)));
         await write(lab.host(0), 'later');
 
         const { stdout } = await computer.run(['doctor', 'homelab'], { env });
