@@ -25,8 +25,6 @@ async function upgradeWithRelease(history: History, restarts: number): Promise<C
   return cluster;
 }
 
-const listCommands = (output: string): string[] => output.match(/(?<=etcd-wizard )snapshot (?:save|restore) .*/g) ?? [];
-
 describe.skipIf(binaries.includes(undefined) || !cli)('a cluster that 1.7.0 has upgraded', { timeout: 900_000 }, () => {
   it.each([
     ['replay', 0],
@@ -49,11 +47,12 @@ describe.skipIf(binaries.includes(undefined) || !cli)('a cluster that 1.7.0 has 
       const diagnosis: Diagnosis = JSON.parse((await cluster.lab.run(['--json', 'doctor', 'homelab'])).stdout);
       expect(ids(diagnosis)[0]).toBe('voters-differ');
 
-      const report = (await cluster.lab.run(['doctor', 'homelab', '--verbose'])).stdout;
-      const [save = '', restore = ''] = listCommands(report);
-      expect(restore, report).toContain('<file>');
-      expect((await cluster.lab.run(['restart', 'homelab', '--yes'])).code).not.toBe(0);
-      await cluster.run(`${restore.replace('<file>', await cluster.save(save))} --over homelab`);
+      const report = (await cluster.lab.run(['doctor', 'homelab'])).stdout;
+      const [save] = /(?<=etcd-wizard )snapshot save .*/.exec(report) ?? expect.fail(report);
+      const restart = await cluster.lab.run(['--json', 'restart', 'homelab', '--yes']);
+      expect(restart.code).not.toBe(0);
+      expect(restart.stdout).not.toContain('unsafe-plan');
+      await cluster.run(`snapshot restore homelab ${await cluster.save(save)} --over homelab`);
       await cluster.expectThreeVoters();
     },
   );

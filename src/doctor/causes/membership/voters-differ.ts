@@ -80,8 +80,8 @@ export const votersDiffer: Cause = {
   commands: ['etcdctl endpoint status --cluster -w fields'],
   remedies: {
     profile: {
-      instructions: t`Stop the programs that write to etcd. Then save a snapshot, which has the newest data, and restore that file.`,
-      commands: ['etcd-wizard snapshot save PROFILE', 'etcd-wizard snapshot restore PROFILE FILE'],
+      instructions: t`Stop the programs that write to etcd. Then save a snapshot, which has the newest data, and restore that file with "etcd-wizard snapshot restore".`,
+      commands: ['etcd-wizard snapshot save PROFILE'],
     },
   },
 };
