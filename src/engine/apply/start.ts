@@ -14,6 +14,7 @@ import { withClientPorts } from '../../plan/client-ports.ts';
 import type { StartAction } from '../../plan/rounds.ts';
 import type { Action } from '../../plan/types.ts';
 import type { ApplyContext } from '../options.ts';
+import { advanceLogDuring } from './advance-log.ts';
 import { type Baselines, readBaselines, watchReturn } from './comparison.ts';
 import { getTransport } from './context.ts';
 import { keepVoters } from './voters.ts';
@@ -99,10 +100,11 @@ export async function startMember(
   baselines: Baselines,
   membersStillDown: readonly string[] = [],
 ): Promise<void> {
-  const health = await explainFailure(context, async () => {
+  const start = async () => {
     await startService(context, action, context.signal);
     return await waitForHealth(context, baselines, membersStillDown, watchPort(action.host));
-  });
+  };
+  const health = await explainFailure(context, () => advanceLogDuring(start(), () => getHealthTarget(context)));
   assertVersions(context, [action], health);
 }
 
