@@ -74,6 +74,9 @@ export async function withNewCa(
       return operation;
     },
   };
-  const profile = { ...loaded.profile, ca: rotation.profile.profile.ca };
+  const rotated = rotation.profile.profile;
+  // The default lifetime depends on the kind of CA.
+  const certificates = { ...loaded.profile.certificates, validityDays: rotated.certificates.validityDays };
+  const profile = { ...loaded.profile, ca: rotated.ca, certificates };
   return { ...request, profile: { ...loaded, profile }, operation };
 }
