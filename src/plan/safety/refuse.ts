@@ -40,7 +40,9 @@ function explain(cluster: ClusterView, plan: Plan, { kind, action, members }: Ha
   const membersStayingDown = membersDown.filter(
     ({ name }) => !actions.some((each) => each.host === name && isStart(each)),
   );
-  if (kind === 'quorum' && isStart(action) && membersStayingDown.length > 0)
+  // A member that has lost its voters serves without a majority (etcd/raft-snapshot.ts).
+  const lacksMajority = voters.filter(({ isUp }) => isUp).length < getQuorum(voters.length);
+  if (kind === 'quorum' && isStart(action) && (membersStayingDown.length > 0 || lacksMajority))
     return [
       stop('restart-loses-quorum', [host, ...membersStayingDown], {
         what: t`${host} cannot be restarted now: the cluster would lose quorum.`,
