@@ -130,7 +130,7 @@ const RULES: Rule[] = [
     // Mount points without tabs and line breaks, and files as they were asked for.
     exceptions: [
       'src/hosts/scripts/sd-cards.sh',
-      'src/hosts/scripts/facts-report.sh',
+      'src/hosts/scripts/facts-disks.sh',
       'src/hosts/scripts/facts-report.sh',
     ],
   },

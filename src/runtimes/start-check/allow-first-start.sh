@@ -3,6 +3,6 @@ fail() { printf '%s\n' "$1" >&2; exit 70; }
 . ../../hosts/scripts/enter.sh
 allow_first_start() {
   for folder; do
-    enter_or_create "$folder" 077 && chown etcd:etcd . || fail "$folder cannot be made"
+    enter_or_create "$folder" 077 && chown -h etcd:etcd . || fail "$folder cannot be made"
   done
 }

@@ -169,8 +169,6 @@ ${hasRevocations ? REVOCATIONS : ''}# The folder has links, so that all files be
   ansible.builtin.file:
     path: ${posix.dirname(START_CHECK_FILE)}
     state: directory
-    owner: root
-    group: root
     mode: "0755"
 
 - name: Keep the start check
