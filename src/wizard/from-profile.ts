@@ -3,7 +3,7 @@
 import type { ProfileFile } from '../profile/schema.ts';
 import { addDefaults } from './defaults.ts';
 import { QUESTIONS } from './questions.ts';
-import { buildProfile } from './to-profile.ts';
+import { buildProfile, getOwnDataDir } from './to-profile.ts';
 import type { Answers, CaFacts, ProfilePart, Question, QuestionId, WizardDraft } from './types.ts';
 import { getDefaultValidity } from './validity.ts';
 
@@ -157,6 +157,8 @@ const LOSSLESS_VALUES: Readonly<Record<string, readonly unknown[] | 'recorded'>>
 /** Fields that a profile built from these answers would lack. */
 function findDroppedFields(file: ProfileFile, answers: Answers): string[] {
   const rebuiltValues = flattenValues(buildProfile(answers));
+  // These answers have no connection tests yet, after which a new cluster gets its own folder.
+  if (!rebuiltValues.has('etcd.dataDir')) rebuiltValues.set('etcd.dataDir', getOwnDataDir(file.name));
   // A lifetime that only states the default is no loss.
   if (!rebuiltValues.has('certificates.validityDays'))
     rebuiltValues.set('certificates.validityDays', getDefaultValidity(answers));

@@ -34,7 +34,8 @@ export function changeSettings(file: ProfileFile, before: Answers, after: Answer
   const build = (answers: Answers): ProfileFile => ({
     // This section is always present, so that it is merged field by field. It may have fields without a question.
     certificates: {},
-    ...buildProfile(answers),
+    // The same data directory on both sides keeps the profile's, and has `etcd` merged field by field too.
+    ...buildProfile({ ...answers, hosts: answers.hosts?.map((host) => ({ ...host, hasDataDisk: false })) }),
   });
   const oldFields = build(before);
   // A profile may state its CA's default lifetime, which must not carry over to a CA with another default.

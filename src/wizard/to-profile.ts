@@ -38,16 +38,18 @@ export function buildProfile(answers: Answers): ProfileFile {
   return restoreClientFields(file, answers.cloned?.certificates?.clients);
 }
 
+export const getOwnDataDir = (name: string): string => `/var/lib/etcd-data/${name}`;
+
 /**
  * A new cluster's data stays out of /var/lib/etcd, which "kubeadm reset" empties on any host. The profile's default
  * remains where a host has a disk or this cluster's data there, and for static pods, whose data that command finds
- * anywhere.
+ * anywhere. A host that was not checked may have such a disk.
  */
 function chooseDataDir(answers: Answers): Fields {
   const { name = '', hosts = [] } = answers;
-  const dataDir = `/var/lib/etcd-data/${name}`;
+  const dataDir = getOwnDataDir(name);
   const needsDefault = ({ hasDataDisk, member }: HostAnswer) =>
-    hasDataDisk === true || (member?.cluster === name && member.dataDir !== dataDir);
+    hasDataDisk !== false || (member?.cluster === name && member.dataDir !== dataDir);
   return usesStaticPods(answers) || hosts.some(needsDefault) ? {} : { etcd: { dataDir } };
 }
 

@@ -80,11 +80,7 @@ it('new continues a draft of a released version and saves its profile', async ()
   // Enter takes the answer that is offered; the run at the end reaches no host.
   const { code, stderr } = await home.pin(['new', '--plain'], { input: '\n'.repeat(20) });
   expect(code, stderr).toBe(1);
-  // The draft's cluster does not exist yet, so it gets the data directory of new ones.
-  const withNewDefault = (text: string) => text.replace('/var/lib/etcd/workshop', '/var/lib/etcd-data/workshop');
-  await check(AFTER_WIZARD, {
-    expected: (command, answer) => JSON.parse(withNewDefault(JSON.stringify(recording.expected(command, answer)))),
-  });
+  await check(AFTER_WIZARD);
 });
 
 it('certs import accepts certificates for requests of a released version', () => check(IMPORT));

@@ -67,7 +67,6 @@ it('the plain wizard takes one archive per host architecture and rejects one wit
     { probeHost: async ({ address }) => ({ lines: [], arch: address === '10.0.11.1' ? 'arm64' : 'amd64' }) },
   );
   expect(profile.etcd).toEqual({
-    dataDir: `/var/lib/etcd-data/${profile.name}`,
     install: 'archive',
     version: '3.5.33',
     archives: [{ arch: 'arm64', path: archive }],

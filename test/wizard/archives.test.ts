@@ -131,19 +131,19 @@ describe('the wizard with release archives', () => {
     const done = walk({ archives: text }, { state: AT_ARCHIVES });
     expect(done.status).toBe('done');
     const file = buildProfile(done.answers);
-    expect(file.etcd).toEqual({ dataDir: '/var/lib/etcd-data/lab', ...etcd });
+    expect(file.etcd).toEqual(etcd);
     expect(parseProfile(file)).toMatchObject({ ok: true, profile: { etcd } });
   });
 
   it('drops the archives when the user switches to the package', () => {
     const changed = walk({ install: 'package' }, { state: play([next(ARM)], AT_ARCHIVES) });
     expect(changed.status).toBe('done');
-    expect(buildProfile(changed.answers).etcd).toEqual({ dataDir: '/var/lib/etcd-data/lab', install: 'package' });
+    expect(buildProfile(changed.answers).etcd).toEqual({ install: 'package' });
   });
 
   // The CA check builds a profile before this question is answered.
-  it('builds a profile without a source of etcd before the archives are named', () => {
-    expect(buildProfile(AT_ARCHIVES.answers).etcd).not.toHaveProperty('install');
+  it('builds a profile without an etcd section before the archives are named', () => {
+    expect(buildProfile(AT_ARCHIVES.answers)).not.toHaveProperty('etcd');
   });
 
   it('lists the archives in the review and restores them from a draft', () => {

@@ -45,7 +45,7 @@ describe('the answer "automatic"', () => {
     ['no way to the releases', answersOf([packaged('3.4.23')], { downloadProblem: 'No internet.' }), undefined],
     ['the package, as chosen', answersOf([packaged('3.4.23')], { install: 'package' }), { install: 'package' }],
   ])('installs for %s: %o', (_what, answers, etcd) => {
-    expect(buildProfile(answers).etcd).toEqual({ dataDir: '/var/lib/etcd-data/lab', ...etcd });
+    expect(buildProfile(answers).etcd).toEqual(etcd);
   });
 
   it('names the release, and why it is not the package', () => {

@@ -145,7 +145,6 @@ describe('buildProfile', () => {
       topology: 'external',
       runtime: 'auto',
       addressing: 'ip',
-      etcd: { dataDir: '/var/lib/etcd-data/lab' },
       hosts: ['10.0.11.1', '10.0.21.1', '10.0.31.1'].map((address, index) => ({
         name: `pi${index + 1}`,
         address,

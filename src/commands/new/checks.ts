@@ -34,7 +34,7 @@ export async function runChecks(
   if (errors.size > 0 && !options.saveOnly) throw createHostsError(errors);
   if (errors.size > 0)
     io.err(
-      t`▲ Could not check ${formatSome([...errors.keys()])}, so the choice of etcd’s release and data directory leaves out their packages and disks.`,
+      t`▲ Could not check ${formatSome([...errors.keys()])}, so the data stays in /var/lib/etcd, where a disk may be mounted. The choice of etcd’s release leaves out their packages.`,
     );
   const release = findUncheckedDownload(tested.answers);
   if (release === undefined) return tested;

@@ -78,6 +78,12 @@ describe('new --save-only', () => {
     expect(/validityDays: (\d+)/.exec(await readFile(saved('lab'), 'utf8'))?.[1]).toBe(days);
   });
 
+  it('keeps the default data directory, since a host that it cannot check may have a disk there', async () => {
+    expect((await home.run(['new', '--name', 'lab', ...HOSTS, '--save-only'])).code).toBe(0);
+    const { stdout } = await home.run(['profile', 'show', 'lab', '--json']);
+    expect(stdout).toContain('"/var/lib/etcd/lab"');
+  });
+
   it('reads JSON from standard input, prints JSON, and refuses a name that is in use', async () => {
     const args = ['new', '--answers', '-', '--save-only', '--json'];
     const input = await readFile(at('lab.json'));
@@ -117,7 +123,7 @@ it('new recreates a profile from the answers that profile export writes', async 
   const made = await home.run(['new', '--answers', file, '--name', 'again', '--save-only']);
   expect(made.code, made.stderr).toBe(0);
   const text = async (name: string) => (await home.run(['profile', 'show', name])).stdout.replace(/^#.*$/gm, '');
-  expect((await text('again')).replaceAll(/(name: |etcd-data\/)again/g, '$1lab')).toBe(await text('lab'));
+  expect((await text('again')).replace('name: again', 'name: lab')).toBe(await text('lab'));
   expect((await home.run(['profile', 'export', 'lab', '--answers', '--json'])).stdout).toMatch(/^\{"text":"# Answers/);
 });
 
