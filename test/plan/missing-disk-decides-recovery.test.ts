@@ -252,3 +252,31 @@ describe('a plan that writes to another folder on a missing disk', () => {
     expect([brief(findings), actions.length]).toEqual(isStopped ? ['stop folder-disk-missing pi2', 0] : ['', 1]);
   });
 });
+
+describe('a plan that moves data aside while the disk at /var/backups is missing', () => {
+  const ASIDE = '/var/backups/etcd-wizard/homelab/stamp/data';
+  const leave = (world: World) => {
+    const { input } = world;
+    const [host] = input.profile.hosts.splice(1, 1);
+    input.retired = { host: host ?? expect.fail(), facts: factsOf(world, 'pi2') };
+    input.facts = input.facts.filter((each) => each.host !== 'pi2');
+  };
+  const mount = (world: World) => factsOf(world, 'pi2').mountPoints?.mounted.push('/var/backups');
+  const degrade = (world: World) => stopMember(world, 'pi3');
+
+  it.each<[string, string, ((world: World) => unknown)[], boolean]>([
+    ['stops', ASIDE, [], true],
+    ['stops for a member that leaves', ASIDE, [leave], true],
+    ['goes on for that member once the disk is mounted', ASIDE, [mount, leave], false],
+    ['goes on for a member that stays while another is down', ASIDE, [degrade], false],
+    ['goes on if the data stays beside its folder', `${DATA}.before`, [], false],
+  ])('%s', (_title, to, changes, isStopped) => {
+    const world = healthyWorld();
+    const move = { id: 'test', kind: 'move-aside', host: 'pi2', from: DATA, to } as Action;
+    const plan = { ...planCluster(world.input), actions: [move] };
+    unmount(world, 'pi2', '/var/backups');
+    for (const change of changes) change(world);
+    const { findings, actions } = guardDataDisks(buildClusterView(world.input), plan);
+    expect([brief(findings), actions.length]).toEqual(isStopped ? ['stop folder-disk-missing pi2', 0] : ['', 1]);
+  });
+});

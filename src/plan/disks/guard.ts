@@ -95,9 +95,9 @@ const isStop = ({ severity }: PreflightFinding): boolean => severity === 'stop';
 
 /** Every plan passes here, also that of an operation which replaces the preflight checks. */
 export function guardDataDisks(cluster: ClusterView, plan: Plan): Plan {
-  // An uninstall writes no data, and leaves no service that could start.
+  // An uninstall writes nothing to a data disk, and leaves no service that could start.
   if (plan.removal)
-    return { ...plan, findings: [...listDiskProblems(cluster).map(describeLeftDisk), ...plan.findings] };
+    return guardOtherFolders(cluster, plan, [...listDiskProblems(cluster).map(describeLeftDisk), ...plan.findings]);
   const changesHosts = plan.actions.some(({ host }) => host !== 'controller');
   const isAlreadyBlocked = plan.findings.some(isStop);
   const diskFindings = checkDataDisks(cluster);
@@ -106,14 +106,17 @@ export function guardDataDisks(cluster: ClusterView, plan: Plan): Plan {
   const isHarmlessPlan = !changesHosts && !isAlreadyBlocked;
   if (stops.length === 0 || isHarmlessPlan) {
     const warnings = diskFindings.map((finding) => ({ ...finding, severity: 'warn' as const }));
-    const folderStops = checkWrittenFolders(cluster, plan.actions);
-    const findings = [...folderStops, ...plan.findings, ...warnings];
-    return folderStops.length > 0 ? block(plan, findings) : { ...plan, findings };
+    return guardOtherFolders(cluster, plan, [...plan.findings, ...warnings]);
   }
   // The other findings about these hosts describe the empty mount point, and would advise to replace the data.
   const blockedHosts = stops.flatMap((finding) => finding.hosts);
   const otherFindings = plan.findings.filter((finding) => !finding.hosts.some((name) => blockedHosts.includes(name)));
   return block(plan, [...diskFindings, ...otherFindings]);
+}
+
+function guardOtherFolders(cluster: ClusterView, plan: Plan, findings: PreflightFinding[]): Plan {
+  const stops = checkWrittenFolders(cluster, plan);
+  return stops.length > 0 ? block(plan, [...stops, ...findings]) : { ...plan, findings };
 }
 
 /** A blocked plan has no later steps (`unfinished`), and expects no certificates from an external CA (`waiting`). */

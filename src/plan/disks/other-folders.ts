@@ -4,13 +4,13 @@ import { posix } from 'node:path';
 import { formatList } from '../../base/format.ts';
 import { groupBy } from '../../base/group.ts';
 import { t } from '../../base/language.ts';
-import { listMissingDisks } from '../../etcd/data-disk.ts';
+import { isBelow, listMissingDisks } from '../../etcd/data-disk.ts';
 import { PROGRAM_FOLDER } from '../../etcd/release.ts';
 import { getBackupRoot } from '../../runtimes/layout.ts';
 import { isRenewal, isRestore } from '../allowed.ts';
 import { type PreflightFinding, stop, warn } from '../finding.ts';
-import type { Action } from '../types.ts';
-import type { ClusterView, HostView } from '../view.ts';
+import type { Action, Plan } from '../types.ts';
+import { buildClusterView, type ClusterView, type HostView } from '../view.ts';
 import { adviseMount } from './advice.ts';
 import { findMissingDisks, listMissingFormerDisks } from './missing.ts';
 
@@ -46,8 +46,15 @@ export function checkFolderDisk(
   );
 }
 
+/** The host of a member that leaves. It is not in the profile, and so not among the cluster's hosts. */
+function listRetiredHosts({ input }: ClusterView): HostView[] {
+  const { retired, profile } = input;
+  if (retired === undefined) return [];
+  return buildClusterView({ ...input, profile: { ...profile, hosts: [retired.host] }, facts: [retired.facts] }).hosts;
+}
+
 /** Stops a plan whose actions would write below the mount point of a missing disk. */
-export function checkWrittenFolders(cluster: ClusterView, actions: readonly Action[]): PreflightFinding[] {
+export function checkWrittenFolders(cluster: ClusterView, { actions, removal }: Plan): PreflightFinding[] {
   const { input, hosts, state } = cluster;
   const listHosts = (kind: Action['kind']) =>
     hosts.filter(({ name }) => actions.some((action) => action.kind === kind && action.host === name));
@@ -56,10 +63,15 @@ export function checkWrittenFolders(cluster: ClusterView, actions: readonly Acti
   // The copies of replaced files are not worth an outage.
   const isDegraded = state !== 'new' && (input.observed?.serving.length ?? 0) < input.profile.hosts.length;
   const isUrgent = isDegraded || isRenewal(input) || isRestore(input);
+  const backupRoot = getBackupRoot(input.profile);
+  const movesThere = ({ name }: HostView) =>
+    actions.some((action) => action.kind === 'move-aside' && action.host === name && isBelow(action.to, backupRoot));
+  const savingHosts =
+    isUrgent && !removal ? [] : hosts.filter((view) => movesThere(view) || listHosts('files').includes(view));
   const hostsBySettings = groupBy(listHosts('files'), ({ layout }) => posix.dirname(layout.confFile));
   return [
     ...[...hostsBySettings].flatMap(([folder, views]) => check(views, folder)),
     ...check(listHosts('send-archive'), PROGRAM_FOLDER),
-    ...(isUrgent ? [] : check(listHosts('files'), getBackupRoot(input.profile))),
+    ...check([...savingHosts, ...listRetiredHosts(cluster).filter(movesThere)], backupRoot),
   ];
 }

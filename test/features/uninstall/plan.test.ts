@@ -37,6 +37,18 @@ describe('uninstall', () => {
     expect(planned.actions.every(({ host }) => host !== 'controller')).toBe(true);
   });
 
+  it.each([
+    ['stops while the disk that takes the data is missing', [], false, 'folder-disk-missing pi2'],
+    ['stops for that disk in a stopped cluster too', [], true, 'folder-disk-missing pi2'],
+    ['goes on once that disk is mounted', ['/var/backups'], false, ''],
+  ])('%s', (_title, mounted, isStopped, stops) => {
+    const world = healthyWorld();
+    factsOf(world, 'pi2').mountPoints = { mounted: ['/', ...mounted], inFstab: ['/var/backups'] };
+    if (isStopped) stopAll(world);
+    const planned = plan(world);
+    expect([stopsOf(planned), planned.actions.length === 0]).toEqual([stops, stops !== '']);
+  });
+
   it('lifts the protection of the package after the data is moved and before the package is removed', () => {
     const world = healthyWorld();
     factsOf(world, 'pi1').files[GUARD_FILE] = rootFile(GUARD_FILE);
