@@ -9,6 +9,7 @@ import type { FoundRecord } from '../../plan/applied/record.ts';
 import { copyFields, listDifferences, withOwnSsh } from '../../profile/differences.ts';
 import { parseProfile } from '../../profile/parse.ts';
 import type { ProfileFile } from '../../profile/schema.ts';
+import { isRaisedDefault } from '../../profile/validity.ts';
 import { listReach } from '../profile/reach.ts';
 
 /** Fields that were read from the hosts directly. The record may be outdated here, because older releases do not update it. */
@@ -44,10 +45,9 @@ export function addRecordedSettings(
   // `isAgreed`: most of the inspected members have this same record.
   if (!record?.isAgreed || !parsed.ok) return incomplete;
   const isUpgraded = (record.profile.etcd.version ?? version) !== version;
-  const differences = listDifferences(parsed.profile, record.profile).map(({ path }) => ({
-    path,
-    name: path.join('.'),
-  }));
+  const differences = listDifferences(parsed.profile, record.profile)
+    .filter(({ path, from, to }) => !isRaisedDefault({ path, from: to, to: from }, record.profile, parsed.profile))
+    .map(({ path }) => ({ path, name: path.join('.') }));
   const lostFields = differences.filter(
     ({ name }) => CA_ACCESS_FIELD.test(name) || (isUpgraded && ETCD_SOURCE_FIELD.test(name)),
   );
