@@ -71,14 +71,12 @@ describe('a cluster that has gone back in revision', () => {
   });
 
   it('is led to the last backup from before the fall', async () => {
-    await checkHealth(50);
-    const [good, emptied] = [
-      await cluster.saveBackup({ revision: 45 }),
-      await cluster.saveBackup({ revision: 9 }, { day: 2 }),
-    ];
-    expect(await cluster.show('snapshot list lab')).toContain(`restore lab ${cluster.nameWords(emptied)}`);
-    await checkHealth(20);
-    expect(await cluster.show('snapshot list lab')).toContain(`restore lab ${cluster.nameWords(good)}`);
+    const listOffers = async () => (await cluster.show('snapshot list lab')).match(/(?<=restore lab ).*/g);
+    await cluster.saveBackup({ revision: 40 });
+    const good = cluster.nameWords(await cluster.saveBackup({ revision: 45 }, { day: 2 }));
+    expect(await listOffers()).toEqual([good]);
+    const emptied = cluster.nameWords(await cluster.saveBackup({ revision: 9 }, { day: 3 }));
+    expect(await listOffers()).toEqual([good, emptied]);
   });
 
   it('is healthy after a restore, until it falls again', async () => {

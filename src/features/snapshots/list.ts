@@ -11,12 +11,9 @@ import { formatJsonLine } from '../../frontends/headless.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { createInteraction } from '../../frontends/run.ts';
 import { formatError, formatTable } from '../../frontends/text.ts';
-import type { RevisionDrop } from '../../plan/revision-drop.ts';
 import { getSchedule } from '../../profile/snapshots-schema.ts';
 import { openProfile } from '../../profile/store.ts';
 import { loadSecretFiles } from '../../runner/converge.ts';
-import { ClusterState } from '../../state/cluster.ts';
-import { readHighestRevision, toDrop } from '../../state/highest-revision.ts';
 import { formatBytes } from '../../terminal/units.ts';
 import { type Backup, type FoundBackups, findBackups, formatPlaces, mergeBackups } from './backups/find.ts';
 import { type CopyReadOptions, listCopies } from './copies/read.ts';
@@ -30,18 +27,12 @@ export async function listSnapshots(given: CommandIo, reference: string, options
   const io = await loadSecretFiles(given, options);
   const { profile } = await openProfile(io, reference);
   const request = { profile, options, questions: await createInteraction(io) };
-  const drop = toDrop(await readHighestRevision(new ClusterState(io.paths.state, profile.name)));
   // `--from` names a place with off-site copies, and only those are listed.
   if (options.from !== undefined) {
     const names = await listCopies(io, request);
     if (io.flags.json) io.out(formatJsonLine({ copies: names.map(describeCopy) }));
     else if (names.length === 0) io.out(t`There are no copies in ${options.from} yet.`);
-    else
-      printBackups(io, mergeBackups(names.map((name) => ({ name, isOffSite: true }))), {
-        reference,
-        drop,
-        from: options.from,
-      });
+    else printBackups(io, mergeBackups(names.map((name) => ({ name, isOffSite: true }))), reference, options.from);
     return EXIT.ok;
   }
   const found = await findBackups(io, request);
@@ -54,7 +45,7 @@ export async function listSnapshots(given: CommandIo, reference: string, options
     }
     io.out(formatJsonLine(toJson(found)));
   } else {
-    printBackups(io, backups, { reference, drop });
+    printBackups(io, backups, reference);
     printProblems(io, found, getSchedule(profile)?.copies?.to);
     if (!profile.snapshots) throw createUnscheduledError(profile.name, reference);
   }
@@ -67,16 +58,8 @@ const createUnscheduledError = (cluster: string, reference: string): WizardError
     next: [t`To schedule a daily snapshot on each host:`, `etcd-wizard snapshot schedule ${quote(reference)}`],
   });
 
-interface ListContext {
-  reference: string;
-  drop: RevisionDrop | undefined;
-  from?: string;
-}
-
-function printBackups(io: CommandIo, backups: readonly Backup[], { reference, drop, from }: ListContext): void {
-  // After a fall in revision, the newest backups lack the missing writes, too.
-  const beforeDrop = drop && backups.find(({ at, revision }) => at.getTime() <= drop.fellAt && revision > drop.to);
-  const newest = beforeDrop ?? backups[0];
+function printBackups(io: CommandIo, backups: readonly Backup[], reference: string, from?: string): void {
+  const [newest] = backups;
   if (newest === undefined) {
     io.err(t`No backups found.`);
     return;
@@ -93,7 +76,13 @@ function printBackups(io: CommandIo, backups: readonly Backup[], { reference, dr
   io.out('');
   io.out(t`To see what has changed since a backup and restore selected keys:`);
   printCommand('show', newest.name, '--compare', reference);
-  io.out(beforeDrop ? t`To restore all data from before the revision fell:` : t`To restore all data:`);
+  // After a fall in revision, the newest backups lack the missing writes, too.
+  const beforeFall = backups.find(({ revision }, index) => revision > (backups[index - 1]?.revision ?? Infinity));
+  if (beforeFall) {
+    io.out(t`To restore all data from before the revision fell:`);
+    printCommand('restore', reference, beforeFall.name);
+  }
+  io.out(beforeFall ? t`To restore the newest backup instead:` : t`To restore all data:`);
   printCommand('restore', reference, newest.name);
 }
 
