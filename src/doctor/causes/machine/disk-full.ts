@@ -33,7 +33,7 @@ export const diskFull: Cause = {
   checks: [detectFullDisk, detectSystemError(/There is not enough space on the disk|The disk is full/i)],
   ruledOutByLaterOutput: [diskHasSpace, etcdIsRunning],
   leadsTo: [...DOWNTIME_EFFECTS, 'database-damaged', 'snapshot-restore'],
-  instructions: t`Free up space on that file system (old logs, images, journals; not etcd’s own files), then start etcd. Inodes can run out too.`,
+  instructions: t`Free up space on that file system (old logs, images, journals, older backups in /var/backups/etcd-snapshots; not etcd’s own files), then start etcd. Inodes can run out too.`,
   commands: ['df -h /var/lib/etcd', 'df -i /var/lib/etcd', ({ unit }) => unit && 'sudo journalctl --vacuum-size=200M'],
   remedies: {
     pod: {

@@ -94,18 +94,25 @@ said=$(mkdir -- "./.$prefix.$$" 2>&1) && cd -P -- "./.$prefix.$$" || fail "$fold
 work=.$prefix.$$
 
 . ./list-lasting.sh
-## Deletes the oldest snapshots, so that $keep remain besides the lasting ones.
+## prune KB: deletes the oldest snapshots, so that $keep remain besides the lasting ones. On etcd's disk it goes on until KB are
+## free, but spares the latest. $short is what still lacks; it is counted, because some file systems show freed space late.
 prune() {
+  there=$(free ..)
+  short=$(($1 - ${there:-0}))
   day='[0-9][0-9][0-9][0-9][0-9][0-9][0-9][0-9]' time='[0-9][0-9][0-9][0-9][0-9][0-9]'
   set -- "../$prefix"-${day}T${time}Z-r*-*.db
   surplus=$(($# - keep))
   # If the clock is behind, the latest snapshot has the earliest date.
   latest=${file##*/}
+  [ -f "../$latest" ] || for old; do latest=${old##*/}; done
   lasting=$({ printf '%s\n' "$@" | cut -c 4- | grep -vxF -e "$latest"; printf '%s\n' "$latest"; } | list_lasting)
   for old; do
-    [ "$surplus" -gt 0 ] || break
+    [ "$surplus" -gt 0 ] || { [ -n "$is_shared" ] && [ "$short" -gt 0 ]; } || break
     [ "${old##*/}" != "$latest" ] || continue
-    case $lasting in *"${old##*/}"*) ;; *) rm -f -- "$old" ;; esac
+    case $lasting in
+      *"${old##*/}"*) ;;
+      *) freed=$(stat -c %s -- "$old") && rm -f -- "$old" && short=$((short - freed / 1024)) ;;
+    esac
     surplus=$((surplus - 1))
   done
 }
@@ -128,14 +135,24 @@ said=$(ask --command-timeout 60s endpoint status -w json) || fail "The member at
 size=$(printf '%s\n' "$said" | sed -n 's/.*"dbSize":\([0-9]*\).*/\1/p')
 # A read with a majority: afterwards this member has every change that was acknowledged before.
 ask --command-timeout 60s get etcd-wizard --keys-only >/dev/null || fail "The cluster does not answer: $(why)"
-# In MiB. The rest is for the log of etcd, which may have the same disk.
-## The database rounded up, and 128 MiB more.
-needed=$((size / 1048576 + 129))
-has_room() { there=$(free ..); there=$((${there:-0} / 1024)); [ "$there" -ge "$needed" ]; }
+## Subvolumes of btrfs have one source, and datasets of ZFS one pool. A data directory that cannot be seen counts as shared.
+pool() { df -Pk -- "$1" 2>/dev/null | sed -n '$ { s/ .*//; s|^\([^/][^/]*\)/.*|\1|; p; }'; }
+is_shared=yes
+[ ! -d "${data-}" ] || [ "$(stat -L -c %d -- "$data")" = "$(stat -c %d ..)" ] || [ "$(pool "$data")" = "$(pool ..)" ] || is_shared=
+## In kB. $reserve stays free on etcd's disk after a run, and $needed must be free before it.
+reserve=0 needed=$((size / 1024 + 131072))
+if [ -n "$is_shared" ]; then
+  # etcd stops when its disk is full. Its log takes 512 MiB, and a defragmentation the size of the database.
+  reserve=$((size / 1024 + 524288))
+  ## The new snapshot can replace the latest one, so only its growth counts.
+  [ -f "../${file##*/}" ] && growth=$((size - bytes)) || growth=$size
+  needed=$((reserve + (growth > 0 ? growth / 1024 : 0)))
+fi
 # Fewer may be wanted by now.
 ## `keep` may have been lowered since the last run, so pruning first may free enough.
-has_room || { prune; has_room; } ||
-  fail "$folder has $there MiB free, and $needed are needed. Keep fewer snapshots, or put them on another disk"
+there=$(free ..)
+[ "${there:-0}" -ge "$needed" ] || { prune "$needed"; [ "$short" -le 0 ]; } ||
+  fail "$folder has $(((needed - short) / 1024)) MiB free, and $((needed / 1024 + 1)) are needed. Free up space, or put the snapshots on another disk"
 if [ "$how" = first ] && [ "$size" -gt 16777216 ]; then
   # All hosts are set up at once, and would keep the disks of all members busy.
   report ok 'The first snapshot follows within two hours.'
@@ -157,5 +174,5 @@ sum=$(sha256sum <db | cut -c 1-12)
 name=$prefix-$stamp-r${revision:-0}-$sum.db
 chmod 600 db && mv -- db "../$name" && sync .. || fail "$folder cannot be written to"
 saved=$now bytes=$size file=$folder/$name
-prune
+prune "$reserve"
 report ok "Saved revision ${revision:-0}."

@@ -1,6 +1,19 @@
 /** The script by which a host saves its member's data, run under each shell of this machine with a fake etcdctl. */
 import { createHash } from 'node:crypto';
-import { chmod, chown, lchown, mkdir, readdir, readFile, rename, rm, stat, symlink, writeFile } from 'node:fs/promises';
+import {
+  chmod,
+  chown,
+  lchown,
+  mkdir,
+  readdir,
+  readFile,
+  rename,
+  rm,
+  stat,
+  symlink,
+  truncate,
+  writeFile,
+} from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { SNAPSHOTS } from '../../../../src/etcd/host-timers.ts';
@@ -135,6 +148,42 @@ describe.each(shells())('a host with $name', ({ use }) => {
     await writeFile(join(folder, earlier), '');
     expect(await save('now')).toMatchObject({ code: 0 });
     expect(await list()).toContain(earlier);
+  });
+
+  describe('with a database of 100 MiB', () => {
+    const MIB = 1024 * 1024;
+    /** A fake df: the disk has `room` MiB for snapshots. Each earlier snapshot takes 100 MiB. */
+    async function saveWith(room: number, revisions: number[], dataDir = host) {
+      await setUpHost({ keep: 7, data: dataDir });
+      await mkdir(folder, { recursive: true, mode: 0o700 });
+      await writeFile(at('status'), `{"dbSize":${100 * MIB}}`);
+      for (const [index, revision] of revisions.entries()) {
+        const path = join(folder, `homelab-pi1-${2000 + index}0101T000000Z-r${revision}-0123456789ab.db`);
+        await writeFile(path, '');
+        await truncate(path, 100 * MIB);
+      }
+      // BusyBox may prefer its own df to one on the PATH.
+      const df = `df() { echo "disk$(stat -c %d "$3") 1 1 $(((${room} - 100 * $(ls ${folder} | wc -l)) * 1024)) 1% /"; }\n`;
+      await writeFile(at('snapshots/settings'), df, { flag: 'a' });
+      const { code } = await save('now');
+      return { code, left: (await list()).sort().map((name) => Number(/-r(\d+)-/.exec(name)?.[1])) };
+    }
+
+    it.each<[string, number, number[], number, number[]]>([
+      ['keeps all while etcd has room', 1020, [1, 2, 3], 0, [1, 2, 3, 42]],
+      ['drops the oldest to leave etcd room', 850, [1, 2, 3, 4, 5], 0, [5, 42]],
+      ['replaces the only one', 720, [1], 0, [42]],
+      ['spares those around a drop', 920, [8, 9, 1, 2, 3], 0, [9, 1, 42]],
+      ['spares the newest if no other fits', 650, [1, 2, 3], 1, [3]],
+      ['takes no first one out of the room for etcd', 700, [], 1, []],
+    ])('%s', async (_, room, revisions, code, left) => {
+      expect(await saveWith(room, revisions)).toEqual({ code, left });
+    });
+
+    it('neither reserves room nor drops any on another disk', async () => {
+      expect(await saveWith(550, [1, 2, 3], '/proc')).toEqual({ code: 0, left: [1, 2, 3, 42] });
+      expect(await saveWith(400, [1, 2, 3], '/proc')).toEqual({ code: 1, left: [1, 2, 3] });
+    });
   });
 
   it('completes a failed setup by itself once the cause is gone', async () => {
