@@ -13,11 +13,11 @@ interface Result {
 }
 
 /**
- * @param content one line: a state, epoch seconds and a message
+ * @param content one line: a state, epoch seconds and a message. The backup job's `saved` line is no result.
  * @returns undefined if there is no such line, as after an interrupted setup of the timer
  */
 export function readLastResult(content = ''): Result | undefined {
-  const [, state, seconds, text = ''] = /^(\w+) (\d+) (.*?)[.: ]*$/m.exec(content) ?? [];
+  const [, state, seconds, text = ''] = /^(?!saved )(\w+) (\d+) (.*?)[.: ]*$/m.exec(content) ?? [];
   return state === undefined ? undefined : { state, at: Number(seconds) * 1000, text: `${text}.` };
 }
 

@@ -58,6 +58,8 @@ interface Setup extends FirstRun {
   /** A folder below the timer's own that only root may enter. */
   secretFolder?: string;
   secrets: RemoteFile[];
+  /** What stays in the job's result file. */
+  keptResult?: string;
   /** `step`, `what` and `next` describe a failure, as in `runScript`. */
   step: string;
   what: string;
@@ -68,7 +70,7 @@ export async function setUpTimer(
   context: ApplyContext,
   timer: HostTimer,
   action: HostTimerFiles & { host: string },
-  { folderMode, secretFolder, secrets, step, what, next, ...firstRun }: Setup,
+  { folderMode, secretFolder, secrets, keptResult = '', step, what, next, ...firstRun }: Setup,
 ): Promise<void> {
   const { folder, result: resultFile } = timer;
   const { host, files } = action;
@@ -80,7 +82,7 @@ export async function setUpTimer(
   const timerFiles = files.map(({ path, text, mode }) => ({ path, content: Buffer.from(text), mode, ...ROOT }));
   // The job's result file is emptied. If the test run below writes no new result, the next plan sets the timer up again.
   // The file gets the folder's mode without the execute bits.
-  const emptyResult = { path: resultFile, content: Buffer.alloc(0), mode: folderMode & 0o666, ...ROOT };
+  const emptyResult = { path: resultFile, content: Buffer.from(keptResult), mode: folderMode & 0o666, ...ROOT };
   context.touched.add(host);
   await putBundle(
     getTransport(context, host),

@@ -63,6 +63,8 @@ export async function setUpHostSnapshots(context: ApplyContext, action: ActionOf
     folderMode: 0o755,
     ...(hasCopies && { secretFolder: COPIES.folder }),
     secrets: hasCopies ? await listCopyFiles(context, host) : [],
+    // The first line is for the state.
+    ...(action.savedLine !== undefined && { keptResult: `\n${action.savedLine}\n` }),
     ...FIRST_RUN,
     step: t`set up scheduled backups`,
     what: t`it cannot back up its member automatically`,

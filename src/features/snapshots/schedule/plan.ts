@@ -31,7 +31,10 @@ import { findSnapshotFailure } from './failure.ts';
 declare module '../../../plan/types.ts' {
   interface FeatureActions {
     /** The secrets for copies are added when the files are written. */
-    'host-snapshots': HostTimerFiles;
+    'host-snapshots': HostTimerFiles & {
+      /** The result's line about the latest snapshot. By it, save.sh tells a folder whose disk is away from a new one. */
+      savedLine?: string;
+    };
   }
 }
 
@@ -88,6 +91,7 @@ function planHostSnapshots(cluster: ClusterView, view: HostView): Action[] {
   const isRetrying = staleFiles.length === 0 && lastResult?.state === 'unready' && !allowed.requiresBackups;
   if (wantedFiles === undefined || isUpToDate || isRetrying) return [];
   const copiedTo = knowsCopySecrets(copySecrets, cluster.input.facts) ? snapshots.copies?.to : undefined;
+  const savedLine = /^saved .+$/m.exec(facts.files[SNAPSHOTS.result]?.content ?? '')?.[0];
   const period = snapshots.every === '1d' ? t`every day` : t`every ${snapshots.every}`;
   return planAction('host-snapshots', name, {
     title: t`take a snapshot ${period}, saved in ${getSnapshotFolder(profile.name, snapshots)}${copiedTo === undefined ? '' : t`, with a copy in ${copiedTo}`}`,
@@ -104,6 +108,7 @@ function planHostSnapshots(cluster: ClusterView, view: HostView): Action[] {
     ],
     files: wantedFiles.files,
     start: wantedFiles.start,
+    ...(savedLine !== undefined && { savedLine }),
     round: LAST_ROUND,
     ...(!allowed.requiresBackups && { isOptional: true }),
   });

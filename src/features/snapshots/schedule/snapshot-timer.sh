@@ -25,6 +25,8 @@ how=${1-} work= unread= saved= bytes= file= said= is_new=
 [ "$how" != first ] && [ "$said" != unready ] || is_new=yes
 has_disk=yes
 find_disk "$folder" || has_disk=
+## The setup keeps the `saved` line. It counts only while this same folder is missing.
+[ -z "$is_new" ] || { [ "${file%/*}" = "$folder" ] && { [ -z "$has_disk" ] || [ ! -d "$folder" ]; }; } || file=
 if [ -z "$file" ] && [ -n "$has_disk" ]; then
   # Set up again: the names, which only this script gives, sort by time.
   ## Without a result file, earlier snapshots may still exist. The empty loop leaves the newest one in `file`.
@@ -63,7 +65,7 @@ fi
 
 allow_writes "$folder"
 # On the system's disk the folder is made only once: it may stand for a disk that was mounted by hand.
-if [ -n "$is_new" ] || { [ "$disk" != / ] && [ "$disk_type" != tmpfs ] && [ ! -d "$folder" ]; }; then
+if { [ -n "$is_new" ] && [ -z "$file" ]; } || { [ "$disk" != / ] && [ "$disk_type" != tmpfs ] && [ ! -d "$folder" ]; }; then
   ## The subshell has a `fail` of its own, so that the reason is captured and reported only once.
   said=$(fail() { printf '%s\n' "$1"; exit 1; }; enter_or_create "$folder" 077 2>&1) || fail "$folder cannot be made: $said"
 fi

@@ -70,6 +70,20 @@ describe('a cluster from before the default', () => {
     await first('plan lab');
   });
 
+  it('keeps the record of the latest snapshot through a setup, and repeats one that left no result', async () => {
+    await first('replay lab');
+    const host = cluster.hosts.pi1;
+    const saved = 'saved 1 1 /var/backups/etcd-snapshots/lab/1.db\n';
+    host.files.set(SNAPSHOTS.result, { text: `failed 1 Not there\n${saved}` });
+    const { answer } = host;
+    host.answer = (request) => (request.script.includes('save.sh first') ? { code: 1 } : answer(request));
+    cluster.refresh();
+    await first('snapshot schedule lab --keep 2', 4);
+    expect(host.files.get(SNAPSHOTS.result)?.text).toBe(`\n${saved}`);
+    cluster.refresh();
+    await first('plan lab --json', 2, '"id":"host-snapshots:pi1"');
+  });
+
   it('keeps a schedule that another computer chose', async () => {
     await first('snapshot schedule lab --every 6h');
     await second('replay lab --json', 1, '"profile-outdated"');

@@ -196,6 +196,27 @@ describe.each(shells())('a host with $name', ({ use }) => {
     expect(await list()).toHaveLength(1);
   });
 
+  it('makes no folder in place of a disk that is away during a setup, but makes another folder', async () => {
+    const kept = (path: string) => writeFile(at('snapshots/last'), `\nsaved 1 1 ${path}/homelab-pi1-1.db\n`);
+    // Whatever holds the test's files stands for the system's disk.
+    await writeFile(
+      at('snapshots/save.sh'),
+      (await readFile(at('snapshots/save.sh'), 'utf8')).replace('\nallow_writes "$folder"', '\ndisk=/'),
+    );
+    await kept(folder);
+    for (const args of [['first'], [], ['first']]) {
+      expect(await save(...args)).toMatchObject({ code: 1 });
+      await expect(list()).rejects.toThrow('ENOENT');
+    }
+    await mkdir(folder, { recursive: true, mode: 0o700 });
+    expect(await save()).toMatchObject({ code: 0 });
+
+    await rm(folder, { recursive: true });
+    await kept(at('elsewhere'));
+    expect(await save('first')).toMatchObject({ code: 0 });
+    expect(await list()).toHaveLength(1);
+  });
+
   it('waits while etcd-wizard works on the host', async () => {
     await writeFile(at('run/etcd-wizard.lock'), '');
     expect(await save()).toMatchObject({ code: 0, stderr: '' });
