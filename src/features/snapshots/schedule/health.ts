@@ -31,8 +31,10 @@ export function createSnapshotCheck(
         return result === undefined ? [] : [[host, result] as const];
       }),
     );
+    // Copies begin after a snapshot. Until a host can take one, its own failure says what to do.
+    const canCopy = copies.size > 0 || failures.size < results.size;
     const copyFailure =
-      settings.copies && results.size > 0 && findCopyFailure(copies, settings, Date.now(), profile.hosts.length);
+      settings.copies && canCopy && findCopyFailure(copies, settings, Date.now(), profile.hosts.length);
     return {
       failures: [...failures].map(([member, why]) => ({
         member,

@@ -121,8 +121,8 @@ function explainSetup(
 ): string {
   // `unready`: the job's first run, during its setup, failed.
   if (lastResult?.state === 'unready') return t`The last attempt failed. ${lastResult.text}`;
-  if (staleFiles.length > 0 || !isSetUp(lastResult))
-    return explainUpdate(staleFiles, lastResult) ?? t`Backups are on unless the profile has "snapshots: false".`;
+  if (lastResult === undefined) return t`Backups are on unless the profile has "snapshots: false".`;
+  if (staleFiles.length > 0) return explainUpdate(staleFiles, lastResult) ?? t`Its settings or files differ.`;
   return copiesReason ?? t`Its timer is stopped or disabled.`;
 }
 

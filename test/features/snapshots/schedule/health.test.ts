@@ -35,6 +35,12 @@ it('health reports hosts that save or copy no snapshots', async () => {
   });
 });
 
+it('health asks for the setup of copies only if a host can take snapshots', async () => {
+  const away = 'unready 1 The disk is away\n';
+  expect(await check({ pi1: away })).toMatchObject({ failures: [{ member: 'pi1' }], warnings: [] });
+  expect((await check({ pi1: away, pi2: saved(0) })).warnings).toHaveLength(1);
+});
+
 it('health says why no host could be asked about snapshots', async () => {
   expect(await check({})).toMatchObject({
     unchecked: expect.stringMatching(/^could not check whether the hosts take snapshots: .*no route/),

@@ -96,6 +96,13 @@ key=/etc/etcd/ssl/client-key.pem
     expect(listActions(done).map(readSettings)[0]).toContain('keep=3\n');
   });
 
+  it('have another reason for a changed job than for a new one', () => {
+    const world = worldWith(`ok ${SECONDS} Saved revision 7.\n`);
+    if (world.input.profile.snapshots) world.input.profile.snapshots.keep = 3;
+    expect(listActions(world)[0]?.why).not.toContain('snapshots: false');
+    expect(listActions(healthyWorld({ snapshots }))[0]?.why).toContain('snapshots: false');
+  });
+
   it('end when the profile no longer asks for them, and the files stay', () => {
     const world = worldWith(`ok ${SECONDS} Saved revision 7.\n`);
     world.input.profile.snapshots = false;
