@@ -5,7 +5,8 @@ import type { SnapshotSettings } from '../../../src/profile/snapshots-schema.ts'
 import type { Action } from '../../actions.ts';
 
 export type BackupAction = 'save-daily' | 'stop-daily' | 'copies' | 'snapshot' | 'restore' | 'restore-keys';
-export type BackupFact = [severity: 'ok' | 'note' | 'warn', text: string];
+/** `no-backups`: the profile has a schedule, but the hosts do not follow it. */
+export type BackupFact = [severity: 'ok' | 'note' | 'warn', text: string, id?: 'no-backups'];
 
 /**
  * Scripts choose from the plain-text menu by number, so the optional "Turn off" is last.
@@ -15,7 +16,7 @@ export const listBackupActions = (settings: SnapshotSettings | undefined): Actio
   {
     id: 'save-daily',
     title: t`Back up daily`,
-    detail: settings ? t`already on; checks the setup on each host` : t`the hosts take a snapshot every day`,
+    detail: settings ? t`set up or check the schedule on each host` : t`the hosts take a snapshot every day`,
   },
   { id: 'snapshot', title: t`Back up now`, detail: t`save all data to a file in this folder` },
   { id: 'restore', title: t`Restore`, detail: t`recover the data from a backup` },
@@ -26,7 +27,13 @@ export const listBackupActions = (settings: SnapshotSettings | undefined): Actio
     : []),
 ];
 
-export function describeSchedule(settings: SnapshotSettings | undefined): BackupFact {
+export const lacksBackups = (facts: BackupFact[]): boolean => facts.some(([, , id]) => id === 'no-backups');
+
+/** The schedule, unless the hosts' `facts` contradict it, and those facts. */
+export const describeBackups = (settings: SnapshotSettings | undefined, facts: BackupFact[]): BackupFact[] =>
+  lacksBackups(facts) ? facts : [describeSchedule(settings), ...facts];
+
+function describeSchedule(settings: SnapshotSettings | undefined): BackupFact {
   if (settings === undefined) return ['note', t`Daily backups are off.`];
   const kept = formatCount(settings.keep, 'snapshot');
   return [

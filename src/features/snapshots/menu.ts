@@ -2,7 +2,7 @@
 
 import {
   type BackupAction,
-  describeSchedule,
+  describeBackups,
   listBackupActions,
 } from '../../../components/features/snapshots/actions.ts';
 import { listRows } from '../../../components/features/snapshots/keys-rows.ts';
@@ -23,9 +23,7 @@ const ALL_DELETED = '\\deleted';
 
 export async function printBackupStatus({ services, prompter }: MenuTools, name: string): Promise<void> {
   const snapshots = getSchedule((await services.loadProfile(name)).profile);
-  const [, scheduleText] = describeSchedule(snapshots);
-  prompter.printText(scheduleText);
-  for (const [severity, text] of await services.readLastBackup(name))
+  for (const [severity, text] of describeBackups(snapshots, await services.readLastBackup(name)))
     prompter.printText(severity === 'warn' ? `▲ ${text}` : text);
 }
 

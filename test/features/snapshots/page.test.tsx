@@ -35,6 +35,15 @@ test('the backups page shows that they are on and when the last one ran, and tur
   expect(screen.operations()).toEqual([{ kind: 'stop-daily' }]);
 });
 
+test('the backups page offers the setup while no host follows the schedule', async () => {
+  const readLastBackup: AppServices['readLastBackup'] = async () => [['warn', 'No backup yet.', 'no-backups']];
+  const screen = await openCluster({ services: { loadProfile: withBackups, readLastBackup } }, 'b');
+  await screen.shows(/No backup yet.*❯ Back up daily/s);
+  expect(screen.text()).not.toContain('✓');
+  await screen.press(KEY.enter);
+  expect(screen.operations()).toEqual([{ kind: 'save-daily' }]);
+});
+
 describe('the restore of a snapshot', () => {
   test('proposes the newest one, and goes back a step at a time', async () => {
     const screen = await openCluster({}, 'b', KEY.down, KEY.down, KEY.enter);

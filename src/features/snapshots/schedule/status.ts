@@ -23,5 +23,7 @@ export async function readLastBackup(io: CommandIo, name: string): Promise<Backu
     ...failures.map(({ member, why }): BackupFact => ['warn', `${member}: ${why}`]),
     ...[...warnings, ...(unchecked ? [unchecked] : [])].map((text): BackupFact => ['warn', capitalize(text)]),
   ];
+  if (successes.length === 0 && failures.length > 0)
+    return [['warn', t`No host has reported a backup yet.`, 'no-backups'], ...facts];
   return facts.length > 0 ? facts : [['note', t`No host has reported a backup yet.`]];
 }
