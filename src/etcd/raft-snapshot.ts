@@ -59,3 +59,6 @@ export function startsWithMembers(
   if (snapshot === undefined) return computeClusterId(members.map(({ id }) => id)) === clusterId;
   return hasSameIds(snapshot.voters, listIds(false)) && hasSameIds(snapshot.learners, listIds(true));
 }
+
+/** What etcd logs for each member change that it rejects while it replays its log. */
+export const REJECTED_CHANGE = 'Validation on configuration change failed';

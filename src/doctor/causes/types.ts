@@ -206,6 +206,7 @@ export type RemedyContext =
  * - quorum-lost: more than half of the members are gone.
  * - alone: the cluster has only this member.
  * - writes-ignored: the leader applies no writes, so a snapshot taken now stays current.
+ * - writes-lost: the cluster serves, but has gone back in revision or lost voters.
  * - no-release-fault: no known etcd bug looks like this. Implied for every destructive step.
  * - maybe-lost: the member is not known to be intact, that is, to have its data and not to have crashed.
  * - maybe-container: etcd is not known to run directly on its host.
@@ -219,6 +220,7 @@ export type Need =
   | 'quorum-lost'
   | 'alone'
   | 'writes-ignored'
+  | 'writes-lost'
   | 'no-release-fault';
 
 /** A step that removes a member, moves data, restores a snapshot or forces a new cluster must have `needs`. */

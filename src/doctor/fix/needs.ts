@@ -8,6 +8,7 @@ import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { unique } from '../../base/unique.ts';
 import { findListed, getQuorum } from '../../etcd/members.ts';
+import { REJECTED_CHANGE } from '../../etcd/raft-snapshot.ts';
 import type { Need, RemedyStep, RuleMatch } from '../causes/types.ts';
 import { listSuspectReleases } from '../checks/known-faults.ts';
 import { evaluateQuorum } from '../checks/quorum.ts';
@@ -139,6 +140,11 @@ const mayBeLost = ({ evidence: { members }, blamed }: NeedContext): boolean =>
     ({ name, dataDir, notRunning }) => blamed.includes(name) && (!dataDir?.hasWal || !!notRunning?.exitCode),
   );
 
+const hasLostWrites = ({ evidence: { revisionDrop, members, lines } }: NeedContext): boolean =>
+  revisionDrop !== undefined ||
+  members.some(({ sample }) => sample?.hasWrongVoters) ||
+  lines.some(({ message }) => message === REJECTED_CHANGE);
+
 const NEEDS: Readonly<Record<Need, NeedRule>> = {
   'maybe-container': { holds: mayBeContainer },
   'maybe-lost': { holds: mayBeLost },
@@ -148,6 +154,7 @@ const NEEDS: Readonly<Record<Need, NeedRule>> = {
   'quorum-lost': { holds: ({ evidence }) => evaluateQuorum(evidence).isMajorityGone, check: checkMembers },
   alone: { holds: isAlone, check: checkMembers },
   'writes-ignored': { holds: ({ evidence }) => evidence.members.some(({ sample }) => sample?.ignoresWrites) },
+  'writes-lost': { holds: hasLostWrites },
   'no-release-fault': {
     // A suspect release is not proved to be at fault, so the result is unknown instead of false.
     holds: ({ suspectReleases }) => suspectReleases.length === 0 || undefined,

@@ -2,7 +2,7 @@
 ## after a crash. index.ts puts these variables above it: cluster, member, address, data, peer_address, others, ca, cert, key
 ## and etcdctl. The arguments, if there are any, are etcd's command.
 ## The doctor recognizes the refusals by their words: see doctor/checks/start-refused.ts.
-refuse() { printf 'etcd-wizard: %s does not start: %s\n' "$member" "$1" >&2; exit 1; }
+refuse() { printf 'Start check: %s does not start: %s\n' "$member" "$1" >&2; exit 1; }
 
 # etcd's own settings count, because a restore by hand may have changed them.
 read_yaml() { sed -n "s/^$1: *[\"']\{0,1\}\([^\"' ]*\).*/\1/p" "$2" 2>/dev/null; }

@@ -5,11 +5,11 @@
 
 import { groupBy } from '../../../base/group.ts';
 import { t } from '../../../base/language.ts';
-import { hasSameIds, VOTERS_DIFFER } from '../../../etcd/raft-snapshot.ts';
+import { hasSameIds, REJECTED_CHANGE, VOTERS_DIFFER } from '../../../etcd/raft-snapshot.ts';
 import { forEachMember } from '../../checks/helpers.ts';
 import type { LogLine } from '../../evidence.ts';
 import { findMember } from '../../queries.ts';
-import type { Cause, Check, Observation } from '../types.ts';
+import { type Cause, type Check, type Observation, onlyIf } from '../types.ts';
 
 const detectOnLeader = forEachMember(
   ({ name, sample }) => sample?.hasWrongVoters && t`${name} leads with other voters than its member list has.`,
@@ -20,7 +20,6 @@ const detectInLog: Check = (evidence) =>
     ([host, lines]) => compareVoters(lines, findMember(evidence, host)?.sample?.memberId !== undefined) ?? [],
   );
 
-const REJECTION = 'Validation on configuration change failed';
 const CONFIGURATION = /^\w+ switched to configuration (voters=.{1,400})/;
 
 /** A rejected change alone is harmless: one that the cluster once refused is refused again at every start. */
@@ -30,7 +29,7 @@ function compareVoters(lines: readonly LogLine[], isRunning: boolean): Observati
   const previousStart = lines.slice(0, start).findLastIndex(isStart);
   const linesSinceStart = lines.slice(start);
   const rejections = linesSinceStart.filter(
-    ({ message, fields }) => message === REJECTION && String(fields.shouldApplyV3) === 'false',
+    ({ message, fields }) => message === REJECTED_CHANGE && String(fields.shouldApplyV3) === 'false',
   );
   const configuration = linesSinceStart.findLast(({ message }) => CONFIGURATION.test(message));
   if (start < 0 || rejections.length === 0 || configuration === undefined) return undefined;
@@ -75,12 +74,21 @@ export const votersDiffer: Cause = {
   approach: t`Stop all writes, save a snapshot from the member with the highest revision, and restore it on all members.`,
   instructions: [
     t`Stop the programs that write to etcd, and save a snapshot from the member with the highest revision: the others may lack writes.`,
-    t`Stop all members, restore it into a new data directory on each, with the member’s own --name, --initial-cluster and --initial-advertise-peer-urls, and start them on those directories.`,
+    onlyIf(
+      'writes-lost',
+      t`Stop all members, restore it into a new data directory on each, with the member’s own --name, --initial-cluster and --initial-advertise-peer-urls, and start them on those directories.`,
+    ),
   ],
   commands: ['etcdctl endpoint status --cluster -w fields'],
   remedies: {
     profile: {
-      instructions: t`Stop the programs that write to etcd. Then save a snapshot, which has the newest data, and restore that file with "etcd-wizard snapshot restore".`,
+      instructions: [
+        onlyIf(
+          'writes-lost',
+          t`Stop the programs that write to etcd. Then save a snapshot, which has the newest data, and restore that file with "etcd-wizard snapshot restore".`,
+        ),
+        t`Until then, restart no member.`,
+      ],
       commands: ['etcd-wizard snapshot save PROFILE'],
     },
   },
