@@ -1,6 +1,6 @@
 /** A member that refuses a step, or a user who interrupts it. */
 import { expect, it } from 'vitest';
-import { encodeMessage } from '../../../src/etcd/protobuf.ts';
+import { encodeMessage, type Message } from '../../../src/etcd/protobuf.ts';
 import { freeSpace } from '../../../src/features/defrag/free-space.ts';
 import { type Replies, startFakeEtcd } from '../../health/fake-etcd.ts';
 import { STATUS } from '../../health/servers.ts';
@@ -55,7 +55,9 @@ it('advises a restart after the disk filled up, and does not try again', async (
 });
 
 it('reports a cluster that loses its quorum while the plan is made', async () => {
-  await expect(free({ range: (request) => (request.number(9) === 1 ? 'no leader' : {}) })).rejects.toMatchObject({
+  // The plan counts from the first key. The health check before it reads another.
+  const isCount = (request: Message) => request.number(9) === 1 && request.text(1) === '\0';
+  await expect(free({ range: (request) => (isCount(request) ? 'no leader' : {}) })).rejects.toMatchObject({
     code: 'quorum',
     message: expect.stringMatching(/^homelab has no quorum: .+\.$/),
     why: 'Reclaiming space requires quorum. etcd reports: no leader.',
