@@ -4,10 +4,10 @@ import type { Difference } from './differences.ts';
 import type { Parsed } from './schema.ts';
 
 /** 20 years. The hosts cannot renew certificates of the wizard's own CA, and an unattended cluster must keep running. */
-export const OWN_CA_DAYS = 7300;
+const OWN_CA_DAYS = 7300;
 
 /** Any other CA has a lifetime and a policy of its own. */
-export const EXTERNAL_CA_DAYS = 1825;
+const EXTERNAL_CA_DAYS = 1825;
 
 export const getDefaultDays = (isOwnCa: boolean): number => (isOwnCa ? OWN_CA_DAYS : EXTERNAL_CA_DAYS);
 

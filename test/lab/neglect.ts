@@ -90,7 +90,8 @@ export async function switchOn(host: Host): Promise<void> {
 export async function switchOnWithoutAnswer(hosts: readonly Host[], survivor: Host): Promise<void> {
   await must('ip', ['-n', survivor.ns, 'link', 'set', 'eth0', 'down']);
   await Promise.all(hosts.map(switchOn));
-  for (const host of hosts) await waitFor('its etcd', async () => (await host.exec('pgrep -x etcd')).code === 0, 60_000);
+  for (const host of hosts)
+    await waitFor('its etcd', async () => (await host.exec('pgrep -x etcd')).code === 0, 60_000);
   await must('ip', ['-n', survivor.ns, 'link', 'set', 'eth0', 'up']);
 }
 
