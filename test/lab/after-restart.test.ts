@@ -94,7 +94,10 @@ describe('a single member under systemd', { timeout: 400_000 }, () => {
 
   it('is stopped if it opens another data directory, and gets its data back', async () => {
     const { lab, writer } = cluster;
-    await lab.host(0).sh('install -d -o etcd -m 700 /var/lib/other');
+    // The start check would refuse an empty folder. With wal.tmp, only the comparison after the start can notice it.
+    await lab
+      .host(0)
+      .sh('install -d -o etcd -m 700 /var/lib/other /var/lib/other/member /var/lib/other/member/wal.tmp');
     await lab.host(0).write('/etc/etcd/more/data.env', 'ETCD_DATA_DIR=/var/lib/other\n');
     await setDropIn('ReadWritePaths=/var/lib/other\nEnvironmentFile=-/etc/etcd/more/*.env');
     const kept = await writer.listAcknowledged();

@@ -22,7 +22,7 @@ async function saveSnapshot(): Promise<string> {
 /** By kind: prepares the cluster, and returns the command. */
 const OPERATIONS: Record<string, () => string | Promise<string>> = {
   async replay() {
-    await cluster.edit(/$/, '\nsnapshots: { every: 12h }\n');
+    await cluster.edit(/snapshots: false/, 'snapshots: { every: 12h }');
     return 'replay lab';
   },
   alerts: () => 'notify lab --to command:/usr/local/bin/tell',
