@@ -10,13 +10,14 @@ import { type ConvergeOptions, REPLAY } from './options.ts';
 
 type Members = ReadonlyMap<string, Transport>;
 
-export function findDropInRun(
-  { profile, state }: ConvergeOptions,
+/** Not for the sandbox, whose practice faults empty its data on purpose. */
+export async function findDropInRun(
+  { profile, state, embedded }: ConvergeOptions,
   members: Members,
   reading: RevisionReading | undefined,
 ): Promise<RevisionDrop | undefined> {
   const readToken = () => readHostsToken(profile, (host) => members.get(host));
-  return findRevisionDrop({ profile, state, readToken }, reading);
+  return embedded ? undefined : findRevisionDrop({ profile, state, readToken }, reading);
 }
 
 export async function withRevisionCheck(

@@ -114,7 +114,8 @@ export async function inspectProfile(
     found.returnedHosts = (await returnedHosts).running;
     const readToken = () => readHostsToken(profile, (host) => opened.get(host));
     const reading = readRevision(found.members.map(({ sample }) => sample));
-    found.revisionDrop = await findRevisionDrop({ profile, state, readToken }, reading);
+    // The sandbox's practice faults empty its data on purpose.
+    if (!embedded) found.revisionDrop = await findRevisionDrop({ profile, state, readToken }, reading);
     // This computer's CA is outdated if the hosts' record names only other ones.
     const hasOutdatedCa =
       !embedded && (await (await loadDiagnosis()).hasNewerCa(found, savedState, opened, options.signal));
