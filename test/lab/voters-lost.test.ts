@@ -47,12 +47,13 @@ describe.skipIf(binaries.includes(undefined) || !cli)('a cluster that 1.7.0 has 
       const diagnosis: Diagnosis = JSON.parse((await cluster.lab.run(['--json', 'doctor', 'homelab'])).stdout);
       expect(ids(diagnosis)[0]).toBe('voters-differ');
 
-      const report = (await cluster.lab.run(['doctor', 'homelab'])).stdout;
-      const [save] = /(?<=etcd-wizard )snapshot save .*/.exec(report) ?? expect.fail(report);
+      const report = (await cluster.lab.run(['doctor', 'homelab', '--verbose'])).stdout;
+      const [save = '', restore = ''] = report.match(/(?<=etcd-wizard )snapshot (?:save|restore) .*/g) ?? [];
+      expect(restore, report).toContain('<file>');
       const restart = await cluster.lab.run(['--json', 'restart', 'homelab', '--yes']);
       expect(restart.code).not.toBe(0);
       expect(restart.stdout).not.toContain('unsafe-plan');
-      await cluster.run(`snapshot restore homelab ${await cluster.save(save)} --over homelab`);
+      await cluster.run(`${restore.replace('<file>', await cluster.save(save))} --over homelab`);
       await cluster.expectThreeVoters();
     },
   );

@@ -91,7 +91,10 @@ export const votersDiffer: Cause = {
         ),
         t`Until then, restart no member.`,
       ],
-      commands: ['etcd-wizard snapshot save PROFILE'],
+      commands: [
+        'etcd-wizard snapshot save PROFILE',
+        onlyIf('writes-lost', 'etcd-wizard snapshot restore PROFILE FILE'),
+      ],
     },
   },
 };
