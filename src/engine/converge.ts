@@ -19,6 +19,7 @@ import { type ConvergeResult, type RoundResult, runPhases } from './phases.ts';
 import { createPlanner, type PlanNow } from './planner.ts';
 import { recordHealthy } from './record-healthy.ts';
 import { findWaitingEdits, withoutWaitingEdits } from './scope.ts';
+import { listUndone } from './undone.ts';
 
 export type { ConvergeResult };
 
@@ -111,11 +112,12 @@ async function planAndRun(givenOptions: ConvergeOptions, connections: Connection
     const members = pickMembers(options.profile, transports);
     const result = await runPhases({ options, transports, members, source: caSource, planNow, stamp });
     if (result.outcome === 'waiting' || result.outcome === 'declined') return result;
-    if (result.plan.skipped) return { ...result, skipped: result.plan.skipped.hosts };
+    const undone = listUndone(options.operation, result.plan, options.clients?.warnings);
+    if (result.plan.skipped) return { ...result, undone, skipped: result.plan.skipped.hosts };
     // The hosts' healthy state is saved as a baseline for the doctor. After changes, `runPhases` has done that. Without
     // changes, the facts that were read for the plan still hold. A cluster that is taken down (`removal`) gets none.
     if (result.outcome === 'nothing-to-do' && !result.plan.removal) await recordHealthy(options, facts);
-    return result;
+    return undone.length > 0 ? { ...result, undone } : result;
   } finally {
     await caSource.close().finally(() => options.clients?.close());
   }

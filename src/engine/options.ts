@@ -14,6 +14,7 @@ import type { Allowed } from '../plan/allowed.ts';
 import type { History } from '../plan/applied/history.ts';
 import type { ControllerState, Resolved, UnfinishedOperation } from '../plan/controller-state.ts';
 import type { Emit } from '../plan/events.ts';
+import type { PreflightFinding } from '../plan/finding.ts';
 import type { JobPlan } from '../plan/host-jobs.ts';
 import type { JobInput, PlanInput } from '../plan/input.ts';
 import type { Interaction } from '../plan/interaction.ts';
@@ -184,6 +185,8 @@ export interface HostJob extends JobPlan {
 
 /** Keeps the files on the clients' hosts in step with the cluster. Its actions come after all others. */
 export interface ClientUpdater {
+  /** The warnings about clients so far, including those that arose while their files were written. */
+  readonly warnings?: readonly PreflightFinding[];
   extendPlan(run: ConvergeOptions, plan: Plan, members: ReadonlyMap<string, Transport>): Promise<Plan>;
   /** Records its decisions before the first host is changed. */
   begin?(): Promise<void>;

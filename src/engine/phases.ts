@@ -39,6 +39,8 @@ export interface ConvergeResult {
   applied?: ConvergeOptions['profile'];
   /** Hosts that a finished repair has left out. */
   skipped?: string[] | undefined;
+  /** Ids of the warnings about what was asked for and not done. */
+  undone?: string[];
 }
 
 /** Result with one set of connections. Signing by an external CA may take days, so the run reconnects afterwards. */

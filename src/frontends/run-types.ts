@@ -9,6 +9,12 @@ export interface RunEnd {
   summary: string[];
   /** Hosts that a repair has left out, which makes its result partial. */
   skipped?: string[] | undefined;
+  /** Ids of what was asked for and not done, such as `client-outdated`. Any of them makes the exit code 4. */
+  undone?: string[] | undefined;
+  /** The run has verified that the hosts match the whole profile. */
+  meetsProfile?: boolean | undefined;
+  /** The run has finished an operation that an earlier one began. */
+  isResumed?: boolean | undefined;
 }
 
 /** The user went back before anything was done. */

@@ -61,6 +61,8 @@ export type RunEvent =
       summary: string[];
       /** Hosts that a repair has left out. */
       skipped?: string[] | undefined;
+      /** Ids of what was asked for and not done. */
+      undone?: string[] | undefined;
     };
 
 /** The fields of events that only one feature sends, by type. The feature adds them with `declare module`. */

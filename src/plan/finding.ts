@@ -22,18 +22,22 @@ export interface PreflightFinding {
   isLoss?: true;
   /** Part of the profile is not in effect, even after this run. */
   isUnmet?: true;
+  /** Part of the operation's own work is left undone, so the run exits with 4. */
+  isUndone?: true;
   /** The action that the interactive app offers in place of the remedy. Not part of the JSON. */
   recovery?: Recovery;
 }
 
-type FindingText = Pick<PreflightFinding, 'what' | 'why' | 'recovery' | 'isLoss' | 'isUnmet'> & { remedy?: string[] };
+type FindingText = Pick<PreflightFinding, 'what' | 'why' | 'recovery' | 'isLoss' | 'isUnmet' | 'isUndone'> & {
+  remedy?: string[];
+};
 
 const createFindingBuilder =
   (severity: PreflightFinding['severity']) =>
   (
     id: string,
     hosts: readonly (string | { name: string })[],
-    { what, why, remedy = [], recovery, isLoss, isUnmet }: FindingText,
+    { what, why, remedy = [], recovery, isLoss, isUnmet, isUndone }: FindingText,
   ): PreflightFinding => ({
     id,
     severity,
@@ -44,6 +48,7 @@ const createFindingBuilder =
     remedy: remedy.map((line) => nameProgram(line)),
     ...(isLoss && { isLoss }),
     ...(isUnmet && { isUnmet }),
+    ...(isUndone && { isUndone }),
     ...(recovery && { recovery }),
   });
 

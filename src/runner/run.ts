@@ -1,14 +1,18 @@
-/** Runs an operation's request with a front end, or only shows its plan, and turns the result into an exit code. */
+/** Runs an operation's request with a front end, or only shows its plan. */
 import { isDeepStrictEqual } from 'node:util';
 import { asWizardError, EXIT, WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
 import { quote } from '../base/quote.ts';
+import { unique } from '../base/unique.ts';
 import type { ConvergeResult } from '../engine/converge.ts';
+import { type Operation, REPLAY } from '../engine/options.ts';
 import { formatJsonLine } from '../frontends/headless.ts';
 import type { CommandIo } from '../frontends/io.ts';
 import { openLogFile } from '../frontends/log-file.ts';
 import { createInteraction, runWithFrontend, shortenPreflightError } from '../frontends/run.ts';
 import type { RunEnd } from '../frontends/run-types.ts';
+import { isRenewal } from '../plan/allowed.ts';
+import { hasUnappliedFields } from '../plan/applied/keep-settings.ts';
 import type { ControllerState } from '../plan/controller-state.ts';
 import type { Emit } from '../plan/events.ts';
 import { listUnmet } from '../plan/finding.ts';
@@ -34,19 +38,30 @@ export async function startRequest(
   access: AccessOptions,
   run: RunContext,
 ): Promise<RunEnd> {
+  // Kept here, so that no wrapper can lose what the engine has left undone.
+  let lastFinished: Pick<RunEnd, 'undone' | 'meetsProfile'> = {};
   const converge: Converge = async (actualRequest, actualRun) => {
+    const { operation = REPLAY } = actualRequest;
     const result = await convergeOverSsh(io, actualRequest, access, withTypedFlags(io, actualRun));
+    if (result.outcome !== 'declined')
+      lastFinished = { undone: result.undone, meetsProfile: meetsProfile(operation, result) };
     return actualRequest.operation?.journal?.kind === 'renewal' ? withCaExpiryWarning(result) : result;
   };
   // The run itself reports a damaged state.
   const before = await new ClusterState(io.paths.state, request.profile.profile.name).read().catch(() => undefined);
-  const end = await (request.around?.(converge, run) ?? converge(request, run));
+  const ownEnd = await (request.around?.(converge, run) ?? converge(request, run));
+  const undone = unique([...(lastFinished.undone ?? []), ...(ownEnd.undone ?? [])]);
+  const end: RunEnd = { ...ownEnd, ...lastFinished, undone: undone.length > 0 ? undone : undefined };
   const advice = end.outcome === 'healthy' ? await adviseNewRecoveryKit(io, request, before) : undefined;
   // A summary with "--with-state" already has the command that saves a recovery kit.
   if (advice === undefined || end.summary.some((line) => line.includes(' --with-state'))) return end;
   const { text, command } = advice;
   return { ...end, summary: [...end.summary, '', text, `  ${command}`] };
 }
+
+/** An operation with a plan of its own, such as a restart, does not compare the hosts with the profile. */
+const meetsProfile = (operation: Operation, { plan }: ConvergeResult): boolean =>
+  !operation.plan?.replace && !isRenewal(operation) && !hasUnappliedFields(plan) && listUnmet(plan).length === 0;
 
 /**
  * Adds the user's own flags, such as password files, to the commands in a blocked plan. On a terminal, the plan is the
@@ -109,8 +124,8 @@ export async function runRequest(
   options: AccessOptions & { dryRun?: boolean },
 ): Promise<number> {
   if (options.dryRun) return planRequest(io, request, options);
-  const { skipped: skippedHosts } = await performRequest(io, request, options);
-  return skippedHosts ? EXIT.partly : EXIT.ok;
+  const { undone } = await performRequest(io, request, options);
+  return undone ? EXIT.partly : EXIT.ok;
 }
 
 /**

@@ -78,6 +78,10 @@ export class CopyUpdater implements ClientUpdater {
     this.#restarts = new Restarts(this.#connections);
   }
 
+  get warnings(): readonly PreflightFinding[] {
+    return this.#warnings;
+  }
+
   async extendPlan(options: ConvergeOptions, plan: Plan, members: ReadonlyMap<string, Transport>): Promise<Plan> {
     this.#connections.members = members;
     if (this.#last?.given.actions !== plan.actions) this.#last = { given: plan, plan: await this.#plan(options, plan) };

@@ -1,0 +1,32 @@
+/** Which warnings of a finished run are about work that the user asked for. */
+
+import { unique } from '../base/unique.ts';
+import { isRenewal, isRepair } from '../plan/allowed.ts';
+import { listUnmet, type PreflightFinding } from '../plan/finding.ts';
+import { HOST_SKIPPED } from '../plan/skipped-hosts.ts';
+import type { Plan } from '../plan/types.ts';
+import { ALL_FIELDS } from '../profile/owned-fields.ts';
+import type { Operation } from './options.ts';
+
+/** A replay, or a variant of one, asks for everything in the profile. */
+export const appliesWholeProfile = (operation: Operation): boolean =>
+  operation.owns === ALL_FIELDS && !isRepair(operation);
+
+/** The operation gives the clients new certificates, CAs or endpoints, so their files are part of its work. */
+const changesClientFiles = (operation: Operation, { actions }: Plan): boolean =>
+  isRenewal(operation) ||
+  operation.formerUrls !== undefined ||
+  actions.some(({ kind }) => kind === 'issue-client' || kind === 'import-client' || kind === 'rotate-ca');
+
+/**
+ * The ids of the warnings about work that the run was asked for and has left undone. An operation is not blamed for
+ * other parts of the profile that are not in effect.
+ * @param lateWarnings those that arose while the plan was applied
+ */
+export function listUndone(operation: Operation, plan: Plan, lateWarnings: readonly PreflightFinding[] = []): string[] {
+  const findings = [...plan.findings, ...lateWarnings];
+  const isAskedFor = ({ id }: PreflightFinding) =>
+    appliesWholeProfile(operation) || (id === 'client-outdated' && changesClientFiles(operation, plan));
+  const missed = [...findings.filter(({ isUndone }) => isUndone), ...listUnmet({ findings }).filter(isAskedFor)];
+  return unique([...(plan.skipped ? [HOST_SKIPPED] : []), ...missed.map(({ id }) => id)]);
+}
