@@ -19,6 +19,7 @@ import {
   type SeenRecord,
   TOKEN_FILES,
 } from '../plan/applied/record.ts';
+import { listReplacedValues } from '../plan/applied/replaced-values.ts';
 import type { RunContext } from '../plan/interaction.ts';
 import { identifyAuthority } from '../plan/revocation.ts';
 import type { Plan } from '../plan/types.ts';
@@ -88,7 +89,7 @@ export async function recordApplied(
   // Without a member to write to, only the seen record would get a higher serial. That would hide a later change from
   // another computer.
   if (members.size === 0) return;
-  const { previousRecord, profile, isProfileOutdated } = nextRecord;
+  const { previousRecord, profile, replaced, isProfileOutdated } = nextRecord;
   const { inspectCertificates: inspect } = await import('../pki/certificate.ts');
   const [controllerState, seenRecord, clientLog] = await Promise.all([
     state.read(),
@@ -112,6 +113,7 @@ export async function recordApplied(
     rotation: controllerState.rotation?.phase,
     clients: clients.filter(({ notAfter }) => notAfter > now()).slice(-MAX_CLIENTS),
     disks: resolved.disks,
+    replaced,
   };
   // The seen record is saved first, so that after an interruption this computer does not take its own record for
   // another's.
@@ -151,22 +153,23 @@ export async function recordField(
     await saveLastApplied(state, { serial, profile: copyFields(seenRecord.profile, profile, [path]), saved });
   }
   const date = new Date().toISOString();
-  await putRecord(
-    members,
-    { ...previousRecord, serial, date, version, profile: copyFields(previousRecord.profile, profile, [path]) },
-    run,
-  );
+  const settings = copyFields(previousRecord.profile, profile, [path]);
+  const replaced = listReplacedValues(previousRecord, settings);
+  await putRecord(members, { ...previousRecord, serial, date, version, profile: settings, replaced }, run);
 }
 
 /**
- * Updates the records after a run without actions. The members get a new record only if the run has edited the profile
- * or finishes another run. Otherwise at most this computer's seen record changes.
+ * Updates the records after a run without actions. The members get a new record only if the run has edited the profile,
+ * finishes another run, or shows that a file has caught up with them. Otherwise at most this computer's seen record changes.
  */
 export async function recordUnchanged(options: ConvergeOptions, members: Members, plan: Plan): Promise<void> {
   if (plan.nextRecord === undefined || plan.nextRecord.isProfileOutdated || members.size === 0) return;
-  const { previousRecord, profile, changesSettings } = plan.nextRecord;
+  const { previousRecord, profile, replaced, changesSettings } = plan.nextRecord;
   // `changesSettings`: the run changes a recorded setting. `isUnsaved`: the operation itself has made an unsaved edit.
   if (changesSettings && options.isUnsaved) return recordApplied(options, members, plan);
+  // Without this, reverting the commit that has caught up would look like an outdated file.
+  const hasFileCaughtUp = !changesSettings && replaced.length < (previousRecord?.replaced.length ?? 0);
+  if (hasFileCaughtUp) return recordApplied(options, members, plan);
   // A run that was killed after its last action has left the old record. Once the members are down and show no
   // settings, that record would be taken for the effective settings.
   const isRecordStale =

@@ -82,7 +82,7 @@ function normalize(value: unknown, path: FieldPath): unknown {
   return Object.fromEntries(entries.filter(([, each]) => each !== undefined));
 }
 
-const getOwn = (tree: unknown, key: string): unknown =>
+export const getOwn = (tree: unknown, key: string): unknown =>
   isObject(tree) && Object.hasOwn(tree, key) ? tree[key] : undefined;
 
 function compare(from: unknown, to: unknown, path: FieldPath): Difference[] {
@@ -107,7 +107,7 @@ export const listDifferences = (from: ProfileFile, to: ProfileFile): Difference[
 const overlaps = (one: FieldPath, other: FieldPath): boolean =>
   one.every((key, index) => index >= other.length || other[index] === key);
 
-export const keepOverlapping = (all: readonly Difference[], others: readonly Difference[]): Difference[] =>
+export const keepOverlapping = <T extends { path: FieldPath }>(all: readonly T[], others: readonly Difference[]): T[] =>
   all.filter(({ path }) => others.some((other) => overlaps(path, other.path)));
 
 export const withoutOverlapping = (all: readonly Difference[], others: readonly Difference[]): Difference[] =>

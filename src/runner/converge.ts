@@ -18,6 +18,7 @@ import { isMove } from '../plan/allowed.ts';
 import { getArchiveSource } from '../plan/archive.ts';
 import type { Interaction, RunContext } from '../plan/interaction.ts';
 import { withSigningCa } from '../plan/rotation.ts';
+import { readProfile } from '../profile/read.ts';
 import type { Profile, ProfileFile } from '../profile/schema.ts';
 import { type LoadedProfile, ProfileStore } from '../profile/store.ts';
 import { ClusterState } from '../state/cluster.ts';
@@ -41,7 +42,7 @@ export interface ConvergeRequest
   profile: LoadedProfile;
   /** The profile's name or path, as the user typed it. */
   profileName: string;
-  /** Applies the saved profile even if another computer has made newer changes. */
+  /** Applies the profile even if it lacks newer changes. */
   undoNewer?: boolean | undefined;
   /** Where the data is saved before an upgrade. */
   snapshotFolder?: string | undefined;
@@ -76,6 +77,7 @@ export async function convergeOverSsh(
   };
   let snapshotFile: string | undefined;
   const isGivenByPath = !request.profile.stored;
+  const uneditedProfile = await readUnedited(io, request);
   const options: Omit<ConvergeOptions, 'interaction'> = {
     ...request,
     ...run,
@@ -85,7 +87,9 @@ export async function convergeOverSsh(
     // The versions of the profile that the engine compares, to tell pending edits from changes made on other computers.
     history: {
       wantedProfile,
-      savedProfile: !isGivenByPath && !request.undoNewer ? await readSaved(io, request) : undefined,
+      savedProfile: isGivenByPath ? undefined : uneditedProfile,
+      profileByPath: isGivenByPath ? uneditedProfile : undefined,
+      undoNewer: request.undoNewer,
       ownEdit: request.edit?.apply,
       owns: operation.owns,
       bypassedProfile: isGivenByPath ? await findSaved(io, wantedProfile.name) : undefined,
@@ -197,8 +201,10 @@ async function connectHosts(profile: Profile, tried: readonly string[], context:
 }
 
 /** The profile as it is stored. It is read again, because an operation may have edited the one in its request. */
-async function readSaved(io: CommandIo, { profile: { profile }, operation, edit }: ConvergeRequest): Promise<Profile> {
+async function readUnedited(io: CommandIo, { profile: loaded, operation, edit }: ConvergeRequest): Promise<Profile> {
+  const { profile, stored, text, path } = loaded;
   if (operation === undefined && edit === undefined) return profile;
+  if (!stored) return readProfile(text, path).profile;
   return (await new ProfileStore(io.paths.config).load(profile.name)).profile;
 }
 

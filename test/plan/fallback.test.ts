@@ -62,7 +62,16 @@ const hasWaitingEdit =
 const hasRecord: Change = (_, { input, token }) => {
   const { profile } = newWorld({ etcd: { token, extraArgs: { 'log-level': 'warn' } } }).input;
   const date = '2026-11-21T12:00:00Z';
-  const text = formatRecord({ format: 1, serial: 1, date, version: '1.0.0', profile, authorities: [], clients: [] });
+  const text = formatRecord({
+    format: 1,
+    serial: 1,
+    date,
+    version: '1.0.0',
+    profile,
+    authorities: [],
+    clients: [],
+    replaced: [],
+  });
   for (const { files } of input.facts) files[RECORD_FILE] = rootFile(RECORD_FILE, text);
 };
 

@@ -25,7 +25,7 @@ export function defineReplayCommand(command: CliCommand): void {
     .dryRunOption()
     .advancedOptions()
     .repeatableOption('--take-over <host>', 'stop any other etcd on this host and move its data aside')
-    .option('--undo-newer', 'apply the saved profile even if that undoes another computer’s changes')
+    .option('--undo-newer', 'apply the profile even if that undoes newer changes')
     .option('--encrypt-ca', 'encrypt a new CA’s key with a passphrase')
     .examples('etcd-wizard replay homelab', 'etcd-wizard replay ./three-pis.yaml --yes --accept-new-host-keys')
     .runs((io, profile: string, options: ReplayOptions & { dryRun?: boolean }) =>

@@ -16,10 +16,13 @@ export interface History {
    */
   wantedProfile: Profile;
   /**
-   * The profile as this computer stores it, before the operation's own edit. Absent if the user chose the wanted profile on purpose: by
-   * its path, or with `--undo-newer`. Then the run does not stop for changes made from another computer.
+   * The profile as this computer stores it, before the operation's own edit. Absent if the user gave a path.
    */
   savedProfile: Profile | undefined;
+  /** The file that the user gave by its path, before the operation's own edit. */
+  profileByPath?: Profile | undefined;
+  /** `--undo-newer`: the run does not stop for changes that the profile lacks. */
+  undoNewer?: boolean | undefined;
   /** Set if the user gave the profile by its path: the saved profile of the same cluster, which this run does not update. */
   bypassedProfile?: Profile | undefined;
   /** The change that the operation itself makes to the profile, such as adding a host. */

@@ -3,12 +3,12 @@
  * - The record is the file on each member with the last applied settings. The effective settings are those in use now.
  * - An operation owns the fields that it takes from the profile. The user's other edits wait for a replay, the run that
  *   applies the whole profile, unless they are needed now.
- * - Unseen changes were applied from another computer or file, and are missing in this computer's saved profile.
+ * - Unseen changes were applied from another computer or file, and are missing in the run's profile.
  *
  * `engine/scope.ts` has already taken the waiting edits out of the wanted profile. What still differs from the effective settings
  * is handled here:
  * 1. The operation's own edit is applied.
- * 2. If the saved profile would undo unseen changes, a run that takes fields from it stops. Any other run keeps all other settings.
+ * 2. If the profile would undo unseen changes, a run that takes fields from it stops. Any other run keeps all other settings.
  * 3. Otherwise the run also applies what `mustApply` selects: mainly its owned fields and the needed edits.
  * 4. The rest are kept settings, which `keep-settings.ts` leaves as the hosts have them.
  */
@@ -38,7 +38,8 @@ import { applyOwnEdit, type History } from './history.ts';
 import { canKeep, isFirstSetup, noteUnappliedFields, planKeepingSettings } from './keep-settings.ts';
 import { checkAuthorities, listUnseenChanges, readSettings, type Settings, stopForProfile } from './outdated.ts';
 import { changesOnlyAccess, dropsClientHost } from './pending-edits.ts';
-import type { FoundRecord } from './record.ts';
+import type { FoundRecord, ReplacedValue } from './record.ts';
+import { listReplacedValues, listUndoingChanges } from './replaced-values.ts';
 
 declare module '../types.ts' {
   interface FeatureActions {
@@ -55,9 +56,10 @@ export interface NextRecord {
   previousRecord: FoundRecord | undefined;
   /** The settings that are in effect after the run. */
   profile: Profile;
+  replaced: ReplacedValue[];
   /** The run changes a recorded setting, so the record needs an update even if no other file does. */
   changesSettings: boolean;
-  /** The saved profile lacks unseen changes, so this computer must not mark the record as seen. */
+  /** The profile lacks unseen changes, so this computer must not mark the record as seen. */
   isProfileOutdated: boolean;
 }
 
@@ -79,7 +81,7 @@ export function planWithHistory(
 /** Plans the run with only those settings that its operation may apply. */
 function planInScope(input: PlanInput, operation: OperationPlan | undefined, history: History | undefined): Plan {
   if (history === undefined) return planCluster(input, operation);
-  const { wantedProfile, seenRecord, waitingEdits = [] } = history;
+  const { wantedProfile, profileByPath, waitingEdits = [] } = history;
   const cluster = buildClusterView(input);
   const replayCommand = `etcd-wizard replay ${cluster.profileArg}`;
   // An operation that replaces the whole plan and does not edit the profile, such as a restart, applies no setting.
@@ -90,7 +92,8 @@ function planInScope(input: PlanInput, operation: OperationPlan | undefined, his
   const { record, effectiveSettings } = settings;
   const { unseenChanges, keptSettings } = decideScope(input, { cluster, operation, settings, history });
   const isProfileOutdated = unseenChanges.length > 0;
-  const nextCommand = isProfileOutdated ? `etcd-wizard profile pull ${cluster.profileArg}` : replayCommand;
+  const canPull = isProfileOutdated && !profileByPath;
+  const nextCommand = canPull ? `etcd-wizard profile pull ${cluster.profileArg}` : replayCommand;
   const plan = planKeepingSettings(input, operation, { effectiveSettings, keptSettings, nextCommand });
   const lossContext = createLossContext(cluster, history, record);
 
@@ -101,7 +104,7 @@ function planInScope(input: PlanInput, operation: OperationPlan | undefined, his
   // but can do without them.
   const takesFields = history.owns !== undefined && !isRenewal(input);
   if (record && isProfileOutdated && (takesFields || isBlocked(plan))) {
-    const findings = [stopForProfile(cluster, record, seenRecord)];
+    const findings = [stopForProfile(cluster, record, history)];
     return { ...plan, actions: [], findings, changes: describeChanges(unseenChanges, lossContext) };
   }
 
@@ -130,15 +133,28 @@ interface Scope {
 }
 
 function decideScope(input: PlanInput, { cluster, operation, settings, history }: ScopeInput): Scope {
-  const { wantedProfile, savedProfile, seenRecord } = history;
+  const { wantedProfile, undoNewer } = history;
   // These are the differences beyond the operation's own edit.
   const differences = listDifferences(applyOwnEdit(settings.effectiveSettings, history), wantedProfile);
-  const allUnseenChanges = savedProfile ? listUnseenChanges(cluster, settings, savedProfile, seenRecord) : [];
-  const unseenChanges = keepOverlapping(differences, allUnseenChanges);
+  const unseenChanges = undoNewer ? [] : keepOverlapping(differences, listNewerChanges(cluster, settings, history));
   // Nothing beyond that edit is applied from an outdated profile, or by an operation that replaces the whole plan.
   if (unseenChanges.length > 0 || operation?.replace) return { unseenChanges, keptSettings: differences };
   if (isFirstSetup(input)) return { unseenChanges, keptSettings: [] };
   return { unseenChanges, keptSettings: differences.filter((each) => !mustApply(each, input, settings, history)) };
+}
+
+/** The changes to the cluster that the profile lacks. */
+function listNewerChanges(cluster: ClusterView, settings: Settings, history: History): Difference[] {
+  const { savedProfile, profileByPath, seenRecord } = history;
+  const { record } = settings;
+  if (savedProfile) return listUnseenChanges(cluster, settings, savedProfile, seenRecord);
+  if (!profileByPath || !record) return [];
+  const context = createLossContext(cluster, history, record);
+  return listUndoingChanges(
+    record,
+    profileByPath,
+    (change) => describeChanges([change], context)[0]?.loss !== undefined,
+  );
 }
 
 /** Whether the run applies this difference between the effective settings and the wanted profile. */
@@ -197,7 +213,7 @@ interface Outcome {
  */
 function buildNextRecord(
   { record, recordedSettings, effectiveSettings }: Settings,
-  { wantedProfile, seenRecord }: History,
+  { wantedProfile, profileByPath, seenRecord }: History,
   { keptSettings, appliedChanges, isProfileOutdated }: Outcome,
 ): NextRecord | undefined {
   let profile = wantedProfile;
@@ -214,7 +230,8 @@ function buildNextRecord(
   }
   const changesToRecord = record ? listDifferences(record.profile, profile) : [];
   const changesSettings = keepOverlapping(appliedChanges, changesToRecord).length > 0;
-  return { previousRecord: record, profile, changesSettings, isProfileOutdated };
+  const replaced = listReplacedValues(record, profile, profileByPath);
+  return { previousRecord: record, profile, replaced, changesSettings, isProfileOutdated };
 }
 
 /** What `describeChanges` needs in order to say what a changed setting takes away. */

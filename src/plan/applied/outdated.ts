@@ -17,7 +17,9 @@ import { planCluster } from '../plan.ts';
 import { identifyAuthority } from '../revocation.ts';
 import { type ClusterView, getReplayCommand, getTrustedCas, inspectChain } from '../view.ts';
 import { readEffectiveSettings } from './effective-settings.ts';
+import type { History } from './history.ts';
 import { type FoundRecord, findRecord, type SeenRecord } from './record.ts';
+import { revertsEntry } from './replaced-values.ts';
 
 export interface Settings {
   /** The members' newest record of this cluster. */
@@ -95,15 +97,6 @@ export function listUnseenChanges(
 /** That a cluster has yet to get backups is no decision of another computer. */
 const isDecided = ({ path, from }: Difference): boolean => path.join() !== 'snapshots' || from !== undefined;
 
-/** Whether the difference changes an entry of a list that the user's own edit of that list has left alone. */
-function revertsEntry({ from, to }: Difference, edit: Difference): boolean {
-  const toEntries = (list: unknown) => (Array.isArray(list) ? list.map((each) => JSON.stringify(each)) : []);
-  const listChanged = (one: string[], other: string[]) =>
-    [...one, ...other].filter((entry) => one.includes(entry) !== other.includes(entry));
-  const edited = listChanged(toEntries(edit.from), toEntries(edit.to));
-  return listChanged(toEntries(from), toEntries(to)).some((entry) => !edited.includes(entry));
-}
-
 /**
  * A computer that has seen no record may have applied its profile with an older etcd-wizard, which writes none. If the
  * plan for that profile is empty, the profile is in effect, and the differences that such a plan covers are dropped.
@@ -122,26 +115,30 @@ function withoutAlreadyApplied({ input }: ClusterView, differences: Difference[]
 export const describeOrigin = ({ date, hosts }: FoundRecord): string =>
   t`${hosts.join(', ')} recorded the last change on ${formatMoment(Date.parse(date))}.`;
 
-export const stopForProfile = (
+export function stopForProfile(
   cluster: ClusterView,
   record: FoundRecord,
-  seenRecord: SeenRecord | undefined,
-): PreflightFinding =>
-  stop('profile-outdated', [], {
+  { seenRecord, profileByPath }: History,
+): PreflightFinding {
+  const why = describeOrigin(record);
+  const undo = [t`Or to undo them:`, formatRetry(getReplayCommand(cluster), { '--undo-newer': true })];
+  if (profileByPath)
+    return stop('profile-outdated', [], {
+      what: t`This file would undo settings that may be newer than it.`,
+      why,
+      remedy: [t`To keep them, put the values before the arrows into the file.`, ...undo],
+    });
+  return stop('profile-outdated', [], {
     // `saved` is set after this computer has applied a profile by its path. With the same serial, that was the last
     // change.
     what:
       seenRecord?.saved && seenRecord.serial === record.serial
         ? t`The saved profile would undo changes that were applied from another file.`
         : t`The saved profile would undo changes that were made from another computer.`,
-    why: describeOrigin(record),
-    remedy: [
-      t`To pull them:`,
-      `etcd-wizard profile pull ${cluster.profileArg}`,
-      t`Or to undo them:`,
-      formatRetry(getReplayCommand(cluster), { '--undo-newer': true }),
-    ],
+    why,
+    remedy: [t`To pull them:`, `etcd-wizard profile pull ${cluster.profileArg}`, ...undo],
   });
+}
 
 /**
  * Stops the run if another computer has begun or advanced a CA rotation. No flag overrides this: removing a CA locks

@@ -23,8 +23,9 @@ export const TOKEN_FILES = [...CONFIGURATIONS, WAITING_MANIFEST];
  */
 export const BEFORE_FIRST = 0;
 export const MAX_SERIAL = 1_000_000_000;
-/** This limit keeps the file small enough to be read with a host's facts. */
+/** These limits keep the file small enough to be read with a host's facts. */
 export const MAX_CLIENTS = 500;
+export const MAX_REPLACED_VALUES = 200;
 
 const profileField = z.unknown().transform((file, context): Profile => {
   const parsed = parseApplied(file);
@@ -36,6 +37,10 @@ const serial = z.int().min(1).max(MAX_SERIAL);
 
 /** By host address: the mount points of the disks that hold its data. */
 export const disksSchema = z.record(z.string(), z.array(z.string().refine(isPlainPath)));
+
+/** An earlier value of a field. The empty path stands for all fields, and means that their earlier values are unknown. */
+const replacedValue = z.object({ path: z.array(z.string()).readonly(), value: z.unknown().optional() });
+export type ReplacedValue = z.output<typeof replacedValue>;
 
 const recordSchema = z.object({
   format: z.literal(1),
@@ -61,6 +66,11 @@ const recordSchema = z.object({
     )
     .max(MAX_CLIENTS),
   disks: disksSchema.optional(),
+  /** The values that were replaced since a profile given by its path last agreed with the cluster. */
+  replaced: z
+    .array(replacedValue)
+    .max(MAX_REPLACED_VALUES)
+    .default([{ path: [] }]),
 });
 
 export type AppliedRecord = z.output<typeof recordSchema>;
@@ -115,8 +125,9 @@ export function formatRecord({
   rotation,
   clients,
   disks,
+  replaced,
 }: AppliedRecord): string {
   const omitLocalSshFields = (key: string, value: Record<string, unknown>) =>
     key === 'ssh' ? { user: value.user, port: value.port } : value;
-  return `${JSON.stringify({ format, serial, date, version, profile, authorities, rotation, clients, disks }, omitLocalSshFields)}\n`;
+  return `${JSON.stringify({ format, serial, date, version, profile, authorities, rotation, clients, disks, replaced }, omitLocalSshFields)}\n`;
 }

@@ -12,7 +12,7 @@ const CERTIFICATE = '/etc/rancher/k3s/etcd/client.pem';
 
 const read = (path: string) => cluster.hosts.pi1.files.get(path)?.text;
 
-it.each(['lab --undo-newer', 'b/config/etcd-wizard/profiles/lab.yaml'])(
+it.each(['lab --undo-newer', 'b/config/etcd-wizard/profiles/lab.yaml --undo-newer'])(
   'undoes it with replay %s, and says so',
   async (args) => {
     await addName();
