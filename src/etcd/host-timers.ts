@@ -3,10 +3,14 @@
  * alerts.
  */
 
+/** The folder for the jobs and the start check. The user etcd and clients' accounts pass through it. */
+export const WIZARD_FOLDER = '/etc/etcd-wizard';
+
 /** The files and the unit name of one scheduled job. */
 export interface HostTimer {
   /** The folder with the job's script, settings and last result. */
   folder: string;
+  folderMode: number;
   settings: string;
   /** The file with the last run's result. It is empty until the setup has finished with a first run. */
   result: string;
@@ -17,10 +21,11 @@ export interface HostTimer {
   starters: { service: string; timer: string; alpine: string; cron: string };
 }
 
-const describeTimer = (folder: string, unit: string): HostTimer => ({
-  folder: `/etc/etcd-wizard/${folder}`,
-  settings: `/etc/etcd-wizard/${folder}/settings`,
-  result: `/etc/etcd-wizard/${folder}/last`,
+const describeTimer = (folder: string, unit: string, folderMode = 0o755): HostTimer => ({
+  folder: `${WIZARD_FOLDER}/${folder}`,
+  folderMode,
+  settings: `${WIZARD_FOLDER}/${folder}/settings`,
+  result: `${WIZARD_FOLDER}/${folder}/last`,
   unit,
   starters: {
     service: `/etc/systemd/system/${unit}.service`,
@@ -31,7 +36,7 @@ const describeTimer = (folder: string, unit: string): HostTimer => ({
 });
 
 /** The job that renews the host's certificates. Only root may read its folder, which holds the host's Vault login. */
-export const RENEWAL = describeTimer('renewal', 'etcd-wizard-renewal');
+export const RENEWAL = describeTimer('renewal', 'etcd-wizard-renewal', 0o700);
 /** The job that saves snapshots of the member's data. */
 export const SNAPSHOTS = describeTimer('snapshots', 'etcd-wizard-snapshot');
 
@@ -39,7 +44,7 @@ export const SNAPSHOTS = describeTimer('snapshots', 'etcd-wizard-snapshot');
  * Copies of the snapshots in another location. Only root may read the folder, which holds their password and the login
  * for that location.
  */
-export const COPIES = { folder: `${SNAPSHOTS.folder}/copies`, result: `${SNAPSHOTS.folder}/copied` };
+export const COPIES = { folder: `${SNAPSHOTS.folder}/copies`, folderMode: 0o700, result: `${SNAPSHOTS.folder}/copied` };
 /**
  * Seconds by which a snapshot or copy may be late. Timers vary by half an hour, hosts save at different hours, and a
  * failed run is retried hourly.
@@ -64,11 +69,8 @@ export const NOTIFY = {
   },
 } satisfies HostTimer;
 
-/** etcd reads no file of a job, and the jobs rewrite their results by themselves. */
-export const isTimerFile = (path: string): boolean =>
-  [RENEWAL, SNAPSHOTS, NOTIFY].some(
-    ({ folder, starters }) => `${path}/`.startsWith(`${folder}/`) || Object.values(starters).includes(path),
-  );
+export const isTimerStarter = (path: string): boolean =>
+  [RENEWAL, SNAPSHOTS, NOTIFY].some(({ starters }) => Object.values(starters).includes(path));
 
 /** The root-owned files that install a job on a host. */
 export interface HostTimerFiles {

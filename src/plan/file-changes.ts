@@ -14,6 +14,7 @@ import { listCertificateChanges } from './certificate-changes.ts';
 import { checkHostCertificates, type DueLeaf, isDue } from './certificates.ts';
 import { canStop, getServiceName, listConflictingFolders, mustStopFormerMember } from './foreign-etcd.ts';
 import { renderMemberFiles } from './member-files.ts';
+import { planFileModes, planFolderModes } from './modes.ts';
 import { listExpiredKeys } from './replaced-keys.ts';
 import { getPair, getPendingKeyPath, hasExternalCa } from './requests.ts';
 import { changesStartCheckOnly, listRestartReasons } from './restart-reasons.ts';
@@ -55,16 +56,19 @@ export function planHostFiles(cluster: ClusterView, view: HostView): HostFiles {
   const replacesRevocations = textFiles.some(
     ({ content, change }) => content.kind === 'revocations' && change === 'replace',
   );
-  const folders = isCertificatesOnly ? [] : planFolders(view);
+  const folders = isCertificatesOnly ? [] : [...planFolders(view), ...planFolderModes(view)];
+  const modeChanges = isCertificatesOnly
+    ? []
+    : planFileModes(view).filter(({ path }) => textFiles.every((file) => file.path !== path));
   const enable = !isCertificatesOnly && needsEnabling(view);
-  const files = [...certificates.files, ...textFiles];
+  const files = [...certificates.files, ...textFiles, ...modeChanges];
   // The host has nothing of this cluster yet (`isOurs`), or its adopted member (`former`) still has its original setup.
   const lacksClusterSetup = !view.isOurs || view.former !== undefined;
   const isFirstSetup =
     lacksClusterSetup && files.length > 0 && files.every(({ path }) => facts.files[path] === undefined);
   const reasons = [
     ...certificates.reasons,
-    ...textFiles.map(
+    ...[...textFiles, ...modeChanges].map(
       ({ path, change, reason }) => `${path} ${reason ?? (change === 'create' ? t`does not exist yet` : t`differs`)}`,
     ),
     ...folders.map(({ reason }) => reason),

@@ -18,13 +18,9 @@ export function isTimerOff({ init, services }: Pick<HostFacts, 'init' | 'service
   return status !== undefined && (!status.enabled || ['inactive', 'failed'].includes(status.active));
 }
 
-const isExecutable = (mode: number): boolean => (mode & 0o100) !== 0;
-
-/** The timer's files that have to be written: those with other content, and scripts that are not executable. */
+/** The timer's files that have to be written: those with other content or another mode. */
 export const listStaleFiles = ({ files }: Pick<HostFacts, 'files'>, wanted: HostTimerFiles): HostTimerFiles['files'] =>
-  wanted.files.filter(
-    ({ path, text, mode }) => files[path]?.content !== text || (isExecutable(mode) && !isExecutable(files[path].mode)),
-  );
+  wanted.files.filter(({ path, text, mode }) => files[path]?.content !== text || files[path].mode !== mode);
 
 interface Removal {
   id: string;

@@ -13,20 +13,21 @@ import {
   PROGRAMS,
   parseReleaseName,
 } from '../etcd/release.ts';
-import type { Profile } from '../profile/schema.ts';
+import type { Profile, ProfileHost } from '../profile/schema.ts';
 import { getRuntime, listPossibleLayouts } from '../runtimes/index.ts';
 import { type Embedded, getRestoredMark, type Layout, listDataFolders, PACKAGE_DATA_DIR } from '../runtimes/layout.ts';
 import { listTrustFiles } from './adopted.ts';
 import { getArchiveSource } from './archive.ts';
 import { listBootServices } from './boot.ts';
-import type { ControllerState } from './controller-state.ts';
+import type { AdoptedMember, ControllerState } from './controller-state.ts';
 import { ETC_HOSTS } from './etc-hosts.ts';
 import { type JobPlan, listJobFiles, listJobSecrets } from './host-jobs.ts';
 import { listToolPaths } from './host-packages.ts';
+import { listModeSamples, listPassedFolders } from './modes.ts';
 import { listOwnerSamples } from './owners.ts';
 import { GUARD_FILE } from './package-guard.ts';
 import { getDatabasePath } from './quota.ts';
-import { getVersionLink, listReplacedFolders } from './replaced-keys.ts';
+import { listReplacedFolders } from './replaced-keys.ts';
 import { canNeedRequests, getPendingKeyPath } from './requests.ts';
 
 /**
@@ -49,9 +50,7 @@ export function listFactQuestions(
   const questionsByHost = new Map<string, FactQuestions>();
   for (const host of profile.hosts) {
     const questions = listQuestions(profile, listPossibleLayouts(profile, host, embedded), jobs);
-    const adopted = state?.adopted?.[host.name];
-    const adoptedCrls = ['client', 'peer'].flatMap((port) => adopted?.settings[`${port}-crl-file`] ?? []);
-    const files = unique([...questions.files, ...listTrustFiles(adopted), ...adoptedCrls]);
+    const files = unique([...questions.files, ...listAdoptedFiles(state?.adopted?.[host.name])]);
     // The checksums of the private keys that this computer has issued to the host.
     const knownKeys = Object.entries(state?.issued ?? {}).flatMap(([id, { keySha256 }]) =>
       id.startsWith(`${host.name}/`) && keySha256 !== '' ? [keySha256] : [],
@@ -60,6 +59,40 @@ export function listFactQuestions(
   }
   return questionsByHost;
 }
+
+/** The files and folders on which a member depends, by member name. A change of any other file breaks no member. */
+export function listPathsInUse(profile: Profile, adopted: ControllerState['adopted']): Map<string, Set<string>> {
+  const listPaths = (host: ProfileHost) => [
+    ...listPossibleLayouts(profile, host).flatMap((layout) => {
+      const { server, peer, client } = layout.certificates;
+      return [...listMemberFiles(layout), server.key, peer.key, client.key];
+    }),
+    ...listAdoptedFiles(adopted?.[host.name]),
+    ...(profile.hosts.some(({ dnsNames }) => dnsNames.length > 0) ? [ETC_HOSTS] : []),
+  ];
+  return new Map(profile.hosts.map((host) => [host.name, new Set(listPaths(host))]));
+}
+
+/** The public files that etcd, its service or its start check reads, and the folders that they need. */
+function listMemberFiles(layout: Layout): string[] {
+  const { server, peer, client } = layout.certificates;
+  return [
+    layout.confFile,
+    ...getRuntime(layout).listInspectedFiles(layout),
+    layout.trust.client,
+    layout.trust.peer,
+    layout.revocations,
+    ...[server, peer, client].map(({ cert }) => cert),
+    ...layout.folders.map(({ path }) => path),
+    layout.walDir && posix.dirname(layout.walDir),
+    ...listPassedFolders(layout),
+  ].filter((path) => path !== undefined);
+}
+
+const listAdoptedFiles = (adopted: AdoptedMember | undefined): string[] => [
+  ...listTrustFiles(adopted),
+  ...['client', 'peer'].flatMap((port) => adopted?.settings[`${port}-crl-file`] ?? []),
+];
 
 function listQuestions(profile: Profile, layouts: readonly Layout[], jobs: readonly JobPlan[]): FactQuestions {
   // Collects values from all layouts, without duplicates.
@@ -76,16 +109,7 @@ function listQuestions(profile: Profile, layouts: readonly Layout[], jobs: reado
   return {
     // Files whose content is read.
     files: [
-      ...collect((layout) => [
-        layout.confFile,
-        ...getRuntime(layout).listInspectedFiles(layout),
-        layout.trust.client,
-        layout.trust.peer,
-        layout.revocations,
-        ...Object.values(layout.certificates).map(({ cert }) => cert),
-        ...layout.folders.map(({ path }) => path),
-        layout.walDir && posix.dirname(layout.walDir),
-      ]),
+      ...collect((layout) => [...listMemberFiles(layout), layout.certificates.apiserver?.cert]),
       ...(dnsNames.length > 0 ? [ETC_HOSTS] : []),
       ...(fromArchive ? listChecksumFiles(profile) : []),
       ...(isRealHost ? [OLD_ADDRESSES_FILE, ...collect((layout) => [getRestoredMark(layout)])] : []),
@@ -95,7 +119,7 @@ function listQuestions(profile: Profile, layouts: readonly Layout[], jobs: reado
     paths: [
       ...(isRealHost ? listToolPaths(profile, jobs) : []),
       ...(fromArchive ? [CURRENT, ...PROGRAMS.map(getProgramLink)] : []),
-      ...(isRealHost ? collect((layout) => [getVersionLink(layout)]) : []),
+      ...(isRealHost ? collect(listModeSamples) : []),
       // The files whose owners are sampled include the database, whose size is compared with the quota.
       ...(runsHostBinary ? [GUARD_FILE, ...collect(listOwnerSamples)] : collect((layout) => [getDatabasePath(layout)])),
     ],

@@ -82,6 +82,8 @@ export interface Layout {
   backupRoot?: string;
 }
 
+/** The parent of the data directory that `new` chooses. No package or tool deletes it. */
+export const DATA_HOME = '/var/lib/etcd-data';
 /** Debian's etcd package deletes this folder when it is purged. */
 export const PACKAGE_HOME = '/var/lib/etcd';
 export const isInPackageHome = (path: string): boolean => `${path}/`.startsWith(`${PACKAGE_HOME}/`);

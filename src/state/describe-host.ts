@@ -9,7 +9,6 @@ import { hideSecrets } from '../base/secrets/hide.ts';
 import { isSecretName } from '../base/secrets/names.ts';
 import { unique } from '../base/unique.ts';
 import { type EffectiveSetting, resolveSettings } from '../etcd/effective-settings.ts';
-import { isTimerFile } from '../etcd/host-timers.ts';
 import type { FileRecord, HealthyHost } from './last-healthy.ts';
 
 /** This many digits of a SHA-256 are enough to notice that a file has changed. */
@@ -65,7 +64,7 @@ function describeFiles({ files, dataDirs }: HostFacts): HealthyHost['files'] {
   const volatile = ['/run', '/var/log/etcd', ...Object.keys(dataDirs)];
   const stableFiles = Object.values(files)
     .filter(({ kind }) => kind === 'file' || kind === 'folder')
-    .filter(({ path }) => !volatile.some((folder) => path.startsWith(`${folder}/`)) && !isTimerFile(path))
+    .filter(({ path }) => !volatile.some((folder) => path.startsWith(`${folder}/`)))
     .map((file) => [file.path, describeFile(file)] as const);
   const dataFolders = Object.values(dataDirs).flatMap(({ path, mode, owner = '', group = '' }) =>
     mode === undefined ? [] : [[path, { access: formatAccess({ mode, owner, group }) }] as const],

@@ -3,6 +3,7 @@ import { isObject } from '../base/objects.ts';
 import { restoreClientFields } from '../profile/client-access.ts';
 import { usesStaticPods } from '../profile/kubeadm.ts';
 import type { ProfileFile } from '../profile/schema.ts';
+import { DATA_HOME } from '../runtimes/layout.ts';
 import { QUESTIONS } from './questions.ts';
 import type { Answers, HostAnswer, Question } from './types.ts';
 
@@ -38,7 +39,7 @@ export function buildProfile(answers: Answers): ProfileFile {
   return restoreClientFields(file, answers.cloned?.certificates?.clients);
 }
 
-export const getOwnDataDir = (name: string): string => `/var/lib/etcd-data/${name}`;
+export const getOwnDataDir = (name: string): string => `${DATA_HOME}/${name}`;
 
 /**
  * A new cluster's data stays out of /var/lib/etcd, which "kubeadm reset" empties on any host. The profile's default

@@ -10,7 +10,13 @@ const VERSIONS = '/etc/etcd/ssl/.versions';
 
 const withFolder = (path: string, more: Partial<FileFact> = {}, world: World = healthyWorld()) =>
   on('pi2', ({ files }) => {
-    files[path] = rootFile(path, undefined, { kind: 'folder', mode: 0o700, owner: 'other', group: 'other', ...more });
+    files[path] = rootFile(path, undefined, {
+      kind: 'folder',
+      mode: path === VERSIONS ? 0o750 : 0o700,
+      owner: 'other',
+      group: 'other',
+      ...more,
+    });
   })(world);
 
 describe('a replay', () => {

@@ -20,7 +20,7 @@ import {
 
 const SECONDS = NOW / 1000;
 const OK = `ok ${SECONDS} It works.\n`;
-const wanted = { pi1: { files: ['/a', '/b'].map((path) => ({ path, text: 'x', mode: 0o600 })), start: ['start'] } };
+const wanted = { pi1: { files: ['/a', '/b'].map((path) => ({ path, text: 'x', mode: 0o644 })), start: ['start'] } };
 const WRITTEN = [file('pi1', '/a', 'x'), file('pi1', '/b', 'x')];
 const changed = file('pi1', '/b', 'y');
 const saving = (snapshots: object, ...more: Change[]): Scenes[string] => [

@@ -19,6 +19,7 @@ import { parseHop } from '../../hosts/ssh-target.ts';
 import type { Transport } from '../../hosts/transport.ts';
 import type { Interaction } from '../../plan/interaction.ts';
 import { isSetUpElsewhere } from '../../plan/other-computer.ts';
+import { listPathsInUse } from '../../plan/questions.ts';
 import { formatRescueCommand } from '../../plan/recovery.ts';
 import { isBlockingReplay } from '../../plan/unfinished.ts';
 import type { LoadedProfile } from '../../profile/store.ts';
@@ -138,7 +139,7 @@ export async function inspectProfile(
   // An embedded cluster is broken on purpose, so a list of its recent changes would give the exercise away.
   if (embedded !== undefined) return diagnoseEvidence({ ...evidence, changedAt });
   const lastHealthy = await state.lastHealthy.read();
-  const sinceHealthy = lastHealthy && listChanges(lastHealthy, evidence, scope.questions);
+  const sinceHealthy = lastHealthy && listChanges(lastHealthy, evidence, listPathsInUse(profile, savedState.adopted));
   const wasBuilt = savedState.bootstrappedAt !== undefined;
   const markedEvidence = markBlankHosts(
     markMovedHosts({ ...evidence, changedAt, sinceHealthy }, profile),

@@ -1,7 +1,7 @@
 /** Lists what differs between a cluster as it is and as it was when it was last healthy. */
 
 import { t } from '../../base/language.ts';
-import { isTimerFile } from '../../etcd/host-timers.ts';
+import { isTimerStarter } from '../../etcd/host-timers.ts';
 import type { EtcdMember } from '../../etcd/members.ts';
 import type { HealthyCluster, HealthyHost } from '../../state/last-healthy.ts';
 
@@ -24,8 +24,8 @@ export interface PresentHost {
   record: HealthyHost;
   /** The host's clock minus this computer's. */
   skewMs: number;
-  /** Paths that were inspected. A file at any other path may still exist. */
-  asked: ReadonlySet<string>;
+  /** The paths on which the member depends. All were inspected. Records also list others, such as a backup's result. */
+  pathsInUse: ReadonlySet<string>;
   /** When a file last changed, by the host's clock. */
   changedAt(path: string): number | undefined;
 }
@@ -56,18 +56,19 @@ export function compareHost(host: string, before: HealthyHost, present: PresentH
   ].map((change) => ({ host, ...change }));
 }
 
-function compareFiles(before: HealthyHost, { record, skewMs, asked, changedAt }: PresentHost): Change[] {
-  const paths = new Set([...Object.keys(before.files), ...Object.keys(record.files)]);
-  return [...paths].flatMap((path) => {
-    // The record of an earlier release has them.
-    if (isTimerFile(path)) return [];
+function compareFiles(before: HealthyHost, { record, skewMs, pathsInUse, changedAt }: PresentHost): Change[] {
+  return [...pathsInUse].flatMap((path) => {
     const [oldValue, newValue] = [before.files[path], record.files[path]];
     const changed = changedAt(path);
     const at = changed === undefined ? undefined : changed - skewMs;
     const toChange = (what: string): Change => ({ what, path, ...(at !== undefined && { at }), isReplayed: true });
-    if (newValue === undefined) return asked.has(path) ? [toChange(t`${path} was removed`)] : [];
-    // A file that predates the earlier record is not new: it just was not inspected then.
-    if (oldValue === undefined) return at !== undefined && at > before.at ? [toChange(t`${path} was added`)] : [];
+    if (newValue === undefined) return oldValue === undefined ? [] : [toChange(t`${path} was removed`)];
+    if (oldValue === undefined) {
+      // A file that predates the earlier record is not new: it just was not inspected then. A folder's time proves
+      // nothing, because it changes with the folder's entries.
+      const isFile = newValue.sum !== undefined || newValue.changedAt !== undefined;
+      return isFile && at !== undefined && at > before.at ? [toChange(t`${path} was added`)] : [];
+    }
     // `sum` is a checksum of the content. A value that one of the records lacks does not count as a difference.
     const differs = (key: 'sum' | 'changedAt') =>
       oldValue[key] !== undefined && newValue[key] !== undefined && oldValue[key] !== newValue[key];
@@ -80,7 +81,7 @@ function compareFiles(before: HealthyHost, { record, skewMs, asked, changedAt }:
 
 /** Reports added and removed unit files. Those in `files` are skipped, because `compareFiles` covers them. */
 function compareUnits({ files, unitFiles: oldValue }: HealthyHost, { unitFiles: newValue }: HealthyHost): Change[] {
-  const isOther = (path: string) => files[path] === undefined && !isTimerFile(path);
+  const isOther = (path: string) => files[path] === undefined && !isTimerStarter(path);
   const added = newValue.filter((path) => !oldValue.includes(path) && isOther(path));
   const gone = oldValue.filter((path) => !newValue.includes(path) && isOther(path));
   return [

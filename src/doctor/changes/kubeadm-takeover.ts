@@ -7,19 +7,13 @@ import { KUBELET_DROP_IN, NODE_CONFIG } from '../../runtimes/static-pod/kubelet.
 import type { HealthyHost } from '../../state/last-healthy.ts';
 import type { Change } from './compare.ts';
 
-/**
- * The API server's client certificate and key. A join overwrites them with the first host's, and etcd does not read
- * them.
- */
-const API_SERVER_PAIR = /\/apiserver-etcd-client\.(?:crt|key)$/;
-
 export function markTakeover(changes: Change[], before: HealthyHost, now: HealthyHost): Change[] {
   // kubeadm has taken over the kubelet: etcd-wizard's drop-in for it is gone, and the node's configuration exists.
   const isTakenOver = KUBELET_DROP_IN in before.files && !(KUBELET_DROP_IN in now.files) && NODE_CONFIG in now.files;
   if (!isTakenOver) return changes;
   return changes.map((change) => {
     const { path = '' } = change;
-    const isExpected = path === KUBELET_DROP_IN || path === NODE_CONFIG || API_SERVER_PAIR.test(path);
+    const isExpected = path === KUBELET_DROP_IN || path === NODE_CONFIG;
     return isExpected ? { ...change, isExpected } : change;
   });
 }

@@ -1,7 +1,7 @@
 /** Records the state of a healthy cluster, and later lists what has changed since that record. */
 
 import { cleanTexts } from '../../base/clean.ts';
-import type { FactQuestions, HostFacts } from '../../base/facts.ts';
+import type { HostFacts } from '../../base/facts.ts';
 import { describeHost, describeSettings } from '../../state/describe-host.ts';
 import type { HealthyCluster, HealthyHost } from '../../state/last-healthy.ts';
 import type { Evidence, MemberEvidence, SinceHealthy } from '../evidence.ts';
@@ -9,22 +9,21 @@ import { getMemberList, hasKnownSettings } from '../queries.ts';
 import { compareHost, compareMembers } from './compare.ts';
 import { markTakeover } from './kubeadm-takeover.ts';
 
-/** @param questions what was requested from each member's host, such as the paths to inspect, by member name */
+/** @param pathsInUse the files and folders on which each member depends, by member name */
 export function listChanges(
   before: HealthyCluster,
   { members, at }: Evidence,
-  questions: ReadonlyMap<string, FactQuestions>,
+  pathsInUse: ReadonlyMap<string, ReadonlySet<string>>,
 ): SinceHealthy {
   const hostChanges = members.flatMap((member) => {
     const { name, facts } = member;
     const hostBefore = before.hosts[name];
     if (facts === undefined || hostBefore === undefined) return [];
-    const { files = [], secrets = [], dataDirs = [] } = questions.get(name) ?? {};
     const record = describePresent(member, facts, at);
     const changes = compareHost(name, hostBefore, {
       record,
       skewMs: facts.clock.skewMs,
-      asked: new Set([...files, ...secrets, ...dataDirs]),
+      pathsInUse: pathsInUse.get(name) ?? new Set(),
       changedAt: (path) => facts.files[path]?.changedAt,
     });
     return markTakeover(changes, hostBefore, record);

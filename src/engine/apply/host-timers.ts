@@ -2,7 +2,7 @@
  * Sets up a scheduled job (renewal, backups, alerts) on a host: writes its files, enables its timer, and runs its
  * script once as a test.
  */
-import type { HostTimer, HostTimerFiles } from '../../etcd/host-timers.ts';
+import { type HostTimer, type HostTimerFiles, WIZARD_FOLDER } from '../../etcd/host-timers.ts';
 import { putBundle } from '../../hosts/bundle.ts';
 import BOOT from '../../hosts/scripts/boot.sh';
 import { PUT_SCRIPT } from '../../hosts/scripts/put.ts';
@@ -54,7 +54,6 @@ export const listSetupScripts = (timer: HostTimer, files: HostTimerFiles, firstR
 ];
 
 interface Setup extends FirstRun {
-  folderMode: number;
   /** A folder below the timer's own that only root may enter. */
   secretFolder?: string;
   secrets: RemoteFile[];
@@ -70,12 +69,12 @@ export async function setUpTimer(
   context: ApplyContext,
   timer: HostTimer,
   action: HostTimerFiles & { host: string },
-  { folderMode, secretFolder, secrets, keptResult = '', step, what, next, ...firstRun }: Setup,
+  { secretFolder, secrets, keptResult = '', step, what, next, ...firstRun }: Setup,
 ): Promise<void> {
-  const { folder, result: resultFile } = timer;
+  const { folder, folderMode, result: resultFile } = timer;
   const { host, files } = action;
   const folders = [
-    { path: '/etc/etcd-wizard', mode: 0o755, ...ROOT },
+    { path: WIZARD_FOLDER, mode: 0o755, ...ROOT },
     { path: folder, mode: folderMode, ...ROOT },
     ...(secretFolder ? [{ path: secretFolder, mode: 0o700, ...ROOT }] : []),
   ];

@@ -48,7 +48,6 @@ export const alertsJob: HostJob = {
 export async function setUpAlerts(context: ApplyContext, action: ActionOf<'host-notify'>): Promise<void> {
   const content = Buffer.from(context.notifySecret ?? (await findNotifySecret(context, action.host)));
   await setUpTimer(context, NOTIFY, action, {
-    folderMode: 0o755,
     secrets: [{ path: SECRET_FILE, content, mode: 0o600, ...ROOT }],
     // With the argument `first`, the script sends the test message.
     script: 'watch.sh first',

@@ -157,13 +157,15 @@ export async function planEtcdctlFiles(
     account,
     inUserFolder,
   );
-  if (files.every(({ file: each, sha256 }) => isInstalled(facts, each, sha256))) return install;
+  const wantedFolders = folders.map((path) => ({ path, mode: 0o755, ...root }));
+  // Of the folders, only the innermost one is closed to other users.
+  Object.assign(wantedFolders.at(-1) ?? {}, { mode: 0o750, group: account.group });
+  const hasFolders = wantedFolders.every(({ path, mode }) => ((facts.files[path]?.mode ?? 0) & 0o777) === mode);
+  if (hasFolders && files.every(({ file: each, sha256 }) => isInstalled(facts, each, sha256))) return install;
   install.changes.push(
     t`${folders.at(-1)}/: ${sent ? t`the client ${sent.client}` : t`a copy of the host’s own client certificate`}, readable only by ${account.name}`,
   );
-  install.folders = folders.map((path) => ({ path, mode: 0o755, ...root }));
-  // Of the folders, only the innermost one is closed to other users.
-  Object.assign(install.folders.at(-1) ?? {}, { mode: 0o750, group: account.group });
+  install.folders = wantedFolders;
   install.files.push(...files.map((each) => each.file));
   return install;
 }

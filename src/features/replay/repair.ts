@@ -17,6 +17,7 @@ import { planAction } from '../../plan/action.ts';
 import { note, type PreflightFinding } from '../../plan/finding.ts';
 import { getAsidePath } from '../../plan/foreign-etcd.ts';
 import { renderMemberFiles } from '../../plan/member-files.ts';
+import { planFolderModes } from '../../plan/modes.ts';
 import type { OperationPlan } from '../../plan/operation.ts';
 import { isLostAtBoot, leadsTo } from '../../plan/preflight/names.ts';
 import { getClockCommands } from '../../plan/preflight/time-service.ts';
@@ -129,8 +130,11 @@ function planClockFixes(cluster: ClusterView, { clocks }: Remediation, view: Hos
  * Opens folders that the member's user cannot enter, if they lie above this cluster's files. The cluster's own folders,
  * home folders and "/" are left alone.
  */
-function planFolderFixes(remediation: Remediation, { name, layout }: HostView): Action[] {
-  const ownFolders = new Set(layout.folders.map(({ path }) => path));
+function planFolderFixes(remediation: Remediation, view: HostView): Action[] {
+  const { name, layout } = view;
+  const ownFolders = new Set(
+    [...layout.folders, ...planFolderModes(view).map(({ folder }) => folder)].map(({ path }) => path),
+  );
   const usedPaths = [...ownFolders, layout.confFile, layout.certificateRoot];
   const closedFolders = remediation.closed.filter(
     ({ host, path }) =>

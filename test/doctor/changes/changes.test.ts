@@ -6,7 +6,7 @@ import type { Change } from '../../../src/doctor/changes/compare.ts';
 import { listChanges, recordHealthy } from '../../../src/doctor/changes/list.ts';
 import type { Evidence, MemberEvidence } from '../../../src/doctor/evidence.ts';
 import { parseLine } from '../../../src/doctor/log/read.ts';
-import { listFactQuestions } from '../../../src/plan/questions.ts';
+import { listPathsInUse } from '../../../src/plan/questions.ts';
 import { KUBELET_DROP_IN, NODE_CONFIG } from '../../../src/runtimes/static-pod/kubelet.ts';
 import { describeSettings } from '../../../src/state/describe-host.ts';
 import type { HealthyCluster } from '../../../src/state/last-healthy.ts';
@@ -18,7 +18,7 @@ const MINUTE = 60_000;
 const CONF = '/etc/etcd/etcd.conf';
 const hosts = ['pi1', 'pi2', 'pi3'].map((name, index) => ({ name, address: `10.0.20.${11 + index}` }));
 const { input } = healthyWorld({ hosts, addressing: 'ip' });
-const questions = listFactQuestions(input.profile, undefined);
+const pathsInUse = listPathsInUse(input.profile, undefined);
 
 /** The members of the evidence run on the hosts that a plan has set up. */
 async function inspectHosts(): Promise<Evidence> {
@@ -52,7 +52,7 @@ async function findChanges(alter: Alter): Promise<string[]> {
   const [, member] = evidence.members;
   if (member?.facts === undefined) throw new Error('no host');
   alter(member.facts, member, evidence);
-  return listChanges(before, evidence, questions).changes.map(({ host = 'the cluster', what }) => `${host}: ${what}`);
+  return listChanges(before, evidence, pathsInUse).changes.map(({ host = 'the cluster', what }) => `${host}: ${what}`);
 }
 
 const editFile =
@@ -110,6 +110,19 @@ describe('between two inspections the doctor lists', () => {
     ],
   ])('%s', async (_title, alter, expected) => {
     expect(await findChanges(alter)).toEqual(expected);
+  });
+
+  it.each([
+    '/etc/etcd-wizard/snapshots/last',
+    '/etc/etcd/ssl.pending/peer-key.pem',
+    '/var/lib/etcd/.homelab.restore/ready',
+  ])('nothing of %s, which etcd does not read, although a record has it', async (path) => {
+    const evidence = await inspectHosts();
+    const { files } = evidence.members[1]?.facts ?? expect.fail();
+    files[path] = { ...(files[CONF] ?? expect.fail()), path };
+    const before = await recordNow(evidence);
+    Object.assign(files[path], { sha256: 'f'.repeat(64) });
+    expect(listChanges(before, evidence, pathsInUse).changes.filter((each) => each.path)).toEqual([]);
   });
 
   it('nothing of a file that it could not read this time', async () => {
@@ -192,8 +205,8 @@ describe('a member that does not start', () => {
     known.files[KUBELET_DROP_IN] = { access: '644 root:root' };
     const { files } = evidence.members[1]?.facts ?? expect.fail();
     for (const path of added) files[path] = { ...(files[CONF] ?? expect.fail()), path, changedAt: NOW + MINUTE };
-    const asked = new Map([...questions].map(([name, each]) => [name, { ...each, files: [KUBELET_DROP_IN] }]));
-    const changes = listChanges(before, evidence, asked).changes.filter(({ path }) => path !== undefined);
+    const inUse = new Map([['pi2', new Set([KUBELET_DROP_IN, ...added])]]);
+    const changes = listChanges(before, evidence, inUse).changes.filter(({ path }) => path !== undefined);
     const { findings, sinceHealthy } = await diagnoseDown('failed (exit-code)', changed(...changes));
     expect(findings.some(({ id }) => id === 'changed-since-healthy')).toBe(isBlamed);
     expect(sinceHealthy?.changes).toHaveLength(added.length + 1);

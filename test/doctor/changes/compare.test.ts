@@ -26,7 +26,7 @@ const compare = (now: Partial<HealthyHost>, present: Partial<PresentHost> = {}, 
   compareHost('pi1', before, {
     record: { ...HOST, ...now },
     skewMs: 0,
-    asked: new Set(['/a', '/key']),
+    pathsInUse: new Set(['/a', '/b', '/key']),
     changedAt: () => undefined,
     ...present,
   }).map(({ host, what, at, isReplayed }) =>
@@ -64,9 +64,15 @@ it.each<[what: string, now: Partial<HealthyHost>, expected: string[], present?: 
     ['pi1 | /key was rewritten | replayed'],
   ],
   ['a file that is gone', { files: without(HOST.files, '/key') }, ['pi1 | /key was removed | replayed']],
-  ['a file that was not asked for', { files: without(HOST.files, '/key') }, [], { asked: new Set(['/a']) }],
+  ['a file that etcd does not read', { files: without(HOST.files, '/key') }, [], { pathsInUse: new Set(['/a']) }],
   ['a file of the same time', files({ '/b': FILE }), [], { changedAt: () => AT }],
   ['a later file', files({ '/b': FILE }), ['pi1 | /b was added | at 1 | replayed'], { changedAt: () => AT + 1 }],
+  [
+    'a folder that an earlier record lacks',
+    files({ '/b': { access: '750 root:etcd' } }),
+    [],
+    { changedAt: () => AT + 1 },
+  ],
   ['a file without a time', files({ '/b': FILE }), []],
   [
     'unit files, but for those that are compared above',

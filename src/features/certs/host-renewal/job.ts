@@ -44,7 +44,6 @@ export async function setUpHostRenewal(context: ApplyContext, action: ActionOf<'
   if (login === undefined) throw new WizardError('bug', t`${context.profile.name} has no logins for its hosts.`);
   const secret = { path: LOGIN_FILE, content: Buffer.from(login), mode: 0o600, ...ROOT };
   await setUpTimer(context, RENEWAL, action, {
-    folderMode: 0o700,
     secrets: [secret],
     script: 'renew.sh check',
     step: t`set up automatic renewal`,

@@ -60,7 +60,6 @@ export async function setUpHostSnapshots(context: ApplyContext, action: ActionOf
   const { host, files } = action;
   const hasCopies = files.some(({ path }) => path === COPY_FILE);
   await setUpTimer(context, SNAPSHOTS, action, {
-    folderMode: 0o755,
     ...(hasCopies && { secretFolder: COPIES.folder }),
     secrets: hasCopies ? await listCopyFiles(context, host) : [],
     // The first line is for the state.

@@ -72,7 +72,7 @@ fi
 [ -d "$folder" ] || fail "$folder is not there. Mount its disk, or make it again: sudo mkdir -p -m 700 $folder"
 # Another account may own a parent folder, so its path is not used from here on.
 enter "$folder"
-[ -z "$is_new" ] || chmod 700 . 2>/dev/null
+[ "$(stat -c %a .)" = 700 ] || chmod 700 . 2>/dev/null
 [ "$(stat -c %a .)" = 700 ] ||
   fail "Other users can read $folder, and snapshots have all secrets of the cluster. Use a file system with owners, such as ext4"
 # On a network's disk root's files may belong to nobody, or to a number that only the server knows.
