@@ -24,6 +24,7 @@ import { withFallbacks } from './fallback.ts';
 import type { Findings, PreflightFinding } from './finding.ts';
 import { flattenFindings, isBlocked, note, warn } from './finding.ts';
 import { planHostActions, planInstallation } from './host-actions.ts';
+import { withoutUnrelatedWarnings } from './host-warnings.ts';
 import type { PlanInput } from './input.ts';
 import type { OperationPlan } from './operation.ts';
 import { withOutages } from './outage.ts';
@@ -53,7 +54,7 @@ import { buildClusterView, type ClusterView, type HostView, isRunning } from './
  */
 export function planCluster(input: PlanInput, operation: OperationPlan = {}): Plan {
   const cluster = buildClusterView(input);
-  const plan = guardDataDisks(cluster, buildPlan(input, cluster, operation));
+  const plan = guardDataDisks(cluster, withoutUnrelatedWarnings(cluster, buildPlan(input, cluster, operation)));
   const planWithSkipped = {
     ...plan,
     ...summarizeSkipped(cluster, plan.actions),

@@ -55,7 +55,7 @@ describe('replay of hosts that already run etcd', () => {
   it('refuses to stop a package’s member that stores a key unless --take-over names its host', async () => {
     await lab.host(2).sh('ETCDCTL_API=3 etcdctl put precious value');
     const refused = await expectRefusal();
-    expect(findingsOf(refused)).toContainEqual(expect.objectContaining({ id: 'package-default', hosts: ['pi2'] }));
+    expect(findingsOf(refused).filter(({ id }) => id === 'foreign-etcd')).toHaveLength(1);
     const stop = { id: 'foreign-etcd', hosts: ['pi3'], why: expect.stringContaining('1 key') };
     const remedy = expect.arrayContaining([`etcd-wizard replay ${profile} --take-over pi3`]);
     expect(stopsOf(refused)).toMatchObject([{ ...stop, remedy }]);

@@ -182,7 +182,7 @@ describe('replay of hosts with systemd and OpenRC', () => {
     await waitFor('the package’s own member', async () => (await lab.host(2).exec('pgrep -x etcd')).code === 0);
     const replay = await lab.run(['replay', profile, '--yes']);
     expect(replay, replay.stdout + replay.stderr).toMatchObject({ code: 0 });
-    expect(replay.stdout).toContain('The package’s default etcd is running on pi3 and holds no data.');
+    expect(replay.stdout).toContain('stop the existing etcd');
     await expectHealthy(lab, profile);
     expect(await Promise.all(lab.hosts.map((host) => host.exists('/var/lib/etcd/default/member')))).toEqual([
       false,

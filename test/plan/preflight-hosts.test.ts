@@ -41,7 +41,7 @@ const CASES: Case[] = [
   ],
   [
     'a package of another version',
-    'stop etcd-version pi1; stop etcd-version pi2,pi3; note package-release pi1',
+    'stop etcd-version pi1; stop etcd-version pi2,pi3',
     bare({ package: { manager: 'apt', candidate: '3.5.36-1' } }),
     { etcd: { version: '3.6.1' } },
   ],

@@ -121,10 +121,7 @@ it('a plan says what is wrong with clocks and disks', () =>
   checkScenes(
     {
       'a right clock without a time server': [newWorld, on('pi2', clock(0, { synchronised: false }))],
-      'the same without a known service': [
-        healthyWorld,
-        on('pi2', clock(0, { synchronised: false, service: undefined })),
-      ],
+      'the same without a known service': [newWorld, on('pi2', clock(0, { synchronised: false, service: undefined }))],
       'a member with read-only data and configuration': [
         healthyWorld,
         mounted('/etc/etcd', { readOnly: true }),

@@ -279,7 +279,7 @@ const OF_A_NEW_CLUSTER: Case[] = [
       world.input.downloadProblem = 'The download server did not respond.';
     },
   ],
-  ['a package without known faults', 'note package-release pi1,pi2,pi3', everyHost(packaged('3.5.36-1'))],
+  ['a package without known faults', '', everyHost(packaged('3.5.36-1'))],
   ['etcd in a read-only /usr', '', on('pi1', (facts) => addReadOnly(facts, '/usr'))],
   [
     'a distribution without an etcd package',

@@ -44,7 +44,9 @@ export async function readWarningSources(
   const { loadHealthContext } = await import('../../runner/health-context.ts');
   try {
     const options = await loadHealthContext(io, { profile, profileArg, state, connections: { open } });
-    return { options, extras: await readExtras(options), profileArg };
+    // An outdated export or kit says nothing about how the cluster works.
+    const { outdatedPack: _, ...extras } = await readExtras(options);
+    return { options, extras, profileArg };
   } catch (thrown) {
     // Damaged records must not prevent a diagnosis.
     if (!(thrown instanceof WizardError)) throw thrown;

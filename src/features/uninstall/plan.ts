@@ -40,7 +40,6 @@ export function planUninstall(
     ({ name, facts }) => facts.package.installed !== undefined && options.installedOn.includes(name),
   );
   const packageRemovals = options.removesPackages ? hostsWithPackages : [];
-  const hostsWithRelease = hosts.filter(hasRelease);
   const findings = flattenFindings([
     checkPrivileges(cluster),
     checkReadAccess(cluster),
@@ -50,8 +49,6 @@ export function planUninstall(
     warnOfUnreachable(cluster),
     warnOfDataLoss(cluster, ours),
     noteOtherClusters(hosts),
-    packageRemovals.length < hostsWithPackages.length && notePackages(cluster, hostsWithPackages),
-    !options.removesPackages && hostsWithRelease.length > 0 && noteRelease(cluster, hostsWithRelease),
   ]);
   // `removal` marks the plan as one that takes the cluster down.
   if (findings.some(({ severity }) => severity === 'stop')) return { findings, actions: [], removal: true };
@@ -63,7 +60,7 @@ export function planUninstall(
       // The guard protects Debian's etcd package from removal while a member runs from a release archive.
       ...(isOfAnotherCluster(view) ? [] : planGuardRemoval(view, t`Part of the uninstall.`)),
       ...(packageRemovals.includes(view) ? planPackageRemoval(view) : []),
-      ...(options.removesPackages && hostsWithRelease.includes(view) ? planReleaseRemoval(view) : []),
+      ...(options.removesPackages && hasRelease(view) ? planReleaseRemoval(view) : []),
     ]),
   };
 }
@@ -178,20 +175,6 @@ function planReleaseRemoval({ name, facts }: HostView): Action[] {
     commands: [`rm -rf ${quoteAll([...links, PROGRAM_FOLDER])}`],
   });
 }
-
-const noteRelease = ({ profileArg }: ClusterView, views: readonly HostView[]): Findings =>
-  note('release-stays', views, {
-    what: t`The upstream etcd release stays on ${formatList(views)}, in ${PROGRAM_FOLDER}.`,
-    why: t`etcd-wizard installed it, but other programs may be using it now.`,
-    remedy: [t`To remove it as well:`, `etcd-wizard uninstall ${profileArg} --remove-packages`],
-  });
-
-const notePackages = ({ profileArg }: ClusterView, views: readonly HostView[]): Findings =>
-  note('packages-stay', views, {
-    what: t`The etcd packages stay on ${formatList(views)}.`,
-    why: t`etcd-wizard installed them, but other programs may be using them now.`,
-    remedy: [t`To remove them as well:`, `etcd-wizard uninstall ${profileArg} --remove-packages`],
-  });
 
 /** An unreachable host keeps its member, so that gets a warning. If no host is reachable, the run stops. */
 const warnOfUnreachable = ({ input: { unreachable }, command, hosts }: ClusterView): Findings =>

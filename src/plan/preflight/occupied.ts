@@ -13,7 +13,7 @@ import { formatRetry } from '../../base/retry.ts';
 import { hasOwnAuthority } from '../../profile/authority.ts';
 import { getInit } from '../../runtimes/init.ts';
 import { MANIFESTS } from '../../runtimes/static-pod/layout.ts';
-import { note, stop, warn } from '../finding.ts';
+import { stop, warn } from '../finding.ts';
 import { canStop, getServiceName, hasLeftoverData, isConflicting, isPackageDefault } from '../foreign-etcd.ts';
 import { type ClusterView, getReplayCommand, type HostView, hasTrustedCa } from '../view.ts';
 import type { Check } from './check.ts';
@@ -53,11 +53,8 @@ export const checkForeignEtcd: Check = (cluster) => {
       const service = getServiceName(process);
       const { label } = getInit(view.facts.init);
       const data = process.dataDir ?? t`an unknown directory`;
-      if (isPackageDefault(process))
-        return note('package-default', [name], {
-          what: t`The package’s default etcd is running on ${name} and holds no data.`,
-          why: t`Debian starts it when etcd-server is installed. It will be stopped to make way for the member; its data is kept.`,
-        });
+      // The package's own member has no data, and the plan's steps say that it is stopped.
+      if (isPackageDefault(process)) return [];
       // `isReturningHost`: the host's old member is being replaced, and the plan's own steps say that it is stopped.
       if (view.isReturningHost && canStop(view, process)) return [];
       if (service === undefined)

@@ -1,11 +1,10 @@
-/** Names the release of etcd that a package brings or has brought to the hosts, and what is known about it. */
-import { formatList } from '../../base/format.ts';
+/** Warns if a package brings or has brought a release of etcd with known faults to the hosts. */
 import { groupBy } from '../../base/group.ts';
 import { t } from '../../base/language.ts';
 import type { ReleaseRating } from '../../etcd/known-faults.ts';
 import { describeFallback, NEW_CLUSTER_RELEASE, rateForNewCluster } from '../../etcd/new-cluster-release.ts';
 import { isRenewal } from '../allowed.ts';
-import { note, warn } from '../finding.ts';
+import { warn } from '../finding.ts';
 import { formatUpgradeCommand, toUpgradeTarget } from '../upgrade-command.ts';
 import type { ClusterView, HostView } from '../view.ts';
 import type { Check } from './check.ts';
@@ -23,15 +22,7 @@ export const checkPackageRelease: Check = (cluster) => {
   );
   return [...groupBy(hostsToRate, ({ version = '' }) => version)].map(([version, members]) => {
     const rating = rateForNewCluster(version, input.profile.hosts.length);
-    if (!rating.isRecommended) return warnOfRelease(cluster, members, rating);
-    const installingHosts = members.filter(({ needsPackage }) => needsPackage);
-    return (
-      installingHosts.length > 0 &&
-      note('package-release', installingHosts, {
-        what: t`${formatList(installingHosts, t`gets`, t`get`)} etcd ${version} from the distribution’s package.`,
-        why: t`This version has no known bugs that affect this cluster.`,
-      })
-    );
+    return !rating.isRecommended && warnOfRelease(cluster, members, rating);
   });
 };
 

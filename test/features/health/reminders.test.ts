@@ -17,6 +17,7 @@ it('leaves the reminder after an ordinary change to a cluster that serves', asyn
   await exportPack();
   expect(await cluster.expectRun('certs renew lab --all --yes', 0, 'renewed')).not.toContain(OUTDATED);
   await cluster.expectRun('health lab', 0, OUTDATED);
+  expect(await cluster.show('doctor lab --json')).not.toContain(OUTDATED);
   await cluster.etcd.stop();
   expect(await cluster.expectRun('health lab', 1, 'no quorum')).not.toContain(OUTDATED);
 });

@@ -110,7 +110,7 @@ describe('uninstall', () => {
     const world = healthyWorld();
     for (const { package: installed } of world.input.facts)
       Object.assign(installed, { manager: 'apt', installed: '3.5.16-4' });
-    expect(ids(plan(world, { installedOn: ['pi1'] }))).toContain('packages-stay pi1');
+    expect(steps(plan(world, { installedOn: ['pi1'] }))).not.toContain('remove-package:pi1');
     const planned = plan(world, { installedOn: ['pi1'], removesPackages: true });
     expect(steps(planned).at(-1)).toBe('remove-package:pi1');
     expect(planned.actions.at(steps(planned).length - 1)?.commands).toEqual([
@@ -131,9 +131,8 @@ describe('uninstall', () => {
       if (host !== 'pi2') continue;
       for (const file of Object.values(files)) file.content = file.content?.replaceAll('homelab', 'other');
     }
-    expect(ids(plan(world))).toContain('release-stays pi1,pi3');
+    expect(steps(plan(world))).not.toContain('remove-release:pi1');
     const planned = plan(world, { removesPackages: true });
-    expect(ids(planned)).not.toContain('release-stays pi1,pi3');
     expect(steps(planned, 'pi2')).toEqual([]);
     expect(planned.actions.at(steps(planned).length - 1)?.commands).toEqual([
       'rm -rf /usr/local/bin/etcd /usr/local/lib/etcd-wizard',
