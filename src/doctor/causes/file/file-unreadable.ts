@@ -1,11 +1,12 @@
 /** Cause: the user that etcd runs as may not read a certificate, key or configuration file. */
 
 import { t } from '../../../base/language.ts';
+import { START_CHECK_FILE } from '../../../runtimes/start-check/index.ts';
 import { etcdRunsAfterFatalError, fileIsReadable } from '../../checks/contradictions.ts';
 import { checkFiles } from '../../checks/files.ts';
 import { citeLine } from '../../checks/helpers.ts';
 import { type Cause, type Check, DOWNTIME_EFFECTS, ifContainer, type Observation } from '../types.ts';
-import { FILE_PATH, isNotDataFile } from './shared.ts';
+import { FILE_PATH, isNotDataFile, START_CHECK_DENIED } from './shared.ts';
 
 const CONFIG_FILE_DENIED = /\bopen (?<file>\/[^\s:"]{1,300}\.(?:ya?ml|conf|json|env)): permission denied/;
 
@@ -15,7 +16,7 @@ const CONFIG_FILE_DENIED = /\bopen (?<file>\/[^\s:"]{1,300}\.(?:ya?ml|conf|json|
  */
 const detectUnreadableConfig: Check = ({ lines }) =>
   lines.flatMap((line): Observation | [] => {
-    const file = CONFIG_FILE_DENIED.exec(line.raw)?.groups?.file;
+    const file = START_CHECK_DENIED.test(line.raw) ? START_CHECK_FILE : CONFIG_FILE_DENIED.exec(line.raw)?.groups?.file;
     if (file === undefined || line.program === 'etcdctl') return [];
     return {
       ...citeLine(line),

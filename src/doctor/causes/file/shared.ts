@@ -46,3 +46,6 @@ export const isClosed = ({ exists, mode }: PrintedFile): boolean =>
 
 export const describeMode = ({ path, mode = 0, owner = '' }: PrintedFile): string =>
   t`${path} has mode ${(mode & 0o777).toString(8).padStart(4, '0')} and is owned by ${owner}.`;
+
+/** The shell cannot read the start check. BusyBox puts the path in quotes. */
+export const START_CHECK_DENIED = /\/etc\/etcd-wizard\/start-check\.sh'?: Permission denied/;

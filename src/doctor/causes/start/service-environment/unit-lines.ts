@@ -13,6 +13,7 @@ import type { Evidence, LogLine, MemberEvidence } from '../../../evidence.ts';
 import { isOfOtherService } from '../../../log/manager.ts';
 import { listFacts } from '../../../printed/later.ts';
 import { findCommand } from '../../../queries.ts';
+import { START_CHECK_DENIED } from '../../file/shared.ts';
 import type { Check, Observation, Remedy } from '../../types.ts';
 
 /**
@@ -61,9 +62,12 @@ export const detectBrokenCommand: Check = ({ printed = [], lines }) => {
     }));
 };
 
+/** The line that runs the start check is right, even if the check refuses the start or cannot be read. */
+const isStartCheckFailure = (line: LogLine): boolean => isStartRefusal(line) || START_CHECK_DENIED.test(line.raw);
+
 export const detectFaultyUnitLine = forEachMember((member, { lines }) => {
   // The wait for a missing disk and the start check fail on purpose.
-  const isRefused = lines.some((line) => line.host === member.name && isStartRefusal(line));
+  const isRefused = lines.some((line) => line.host === member.name && isStartCheckFailure(line));
   if (member.notRunning === undefined || isRefused || findMissingDisks(member) !== undefined) return undefined;
   const faulty = listFaultyDirectives(member);
   const quotedDirectives = formatList(faulty.map(formatDirective));
@@ -170,7 +174,7 @@ function findFailedCommand({ lines }: Evidence): Observation | [] {
   const failed = lines.filter((line) => PRE_COMMAND_FAILED.test(line.raw) && !isOfOtherService(line, lines));
   // systemd ignores the failure of a command with the prefix "-".
   const preCommands = lines.filter(({ raw }) => /^ExecStartPre=(?![@:+!|]*-)\S/.test(raw));
-  if (failed.length === 0 || lines.some(isStartRefusal) || findValue(lines, 'Type') === 'forking') return [];
+  if (failed.length === 0 || lines.some(isStartCheckFailure) || findValue(lines, 'Type') === 'forking') return [];
   const folder = preCommands.flatMap(({ raw }) => MAKES_FOLDER.exec(raw)?.groups?.folder ?? [])[0];
   return {
     title: t`A command that the unit runs before etcd (ExecStartPre=) fails, so etcd does not start`,
