@@ -25,10 +25,11 @@ import { detectCapabilities } from './terminal/capabilities.ts';
 import { getLineWidth, wrapLines } from './terminal/plain-lines.ts';
 
 /** Environment variables that may hold secrets. They are removed from the environment first. */
-const SECRET_VARIABLES: Record<string, 'sudoPassword' | 'sshPassword' | 'caPassphrase'> = {
+const SECRET_VARIABLES: Record<string, 'sudoPassword' | 'sshPassword' | 'caPassphrase' | 'kitPassphrase'> = {
   ETCD_WIZARD_SUDO_PASSWORD: 'sudoPassword',
   ETCD_WIZARD_SSH_PASSWORD: 'sshPassword',
   ETCD_WIZARD_CA_PASSPHRASE: 'caPassphrase',
+  ETCD_WIZARD_PASSPHRASE: 'kitPassphrase',
 };
 
 /** Runs this process's command line and ends the process with its exit code. */

@@ -43,6 +43,7 @@ const MODULES = [
 const ONLY: [target: string[], modules: string[]][] = [
   [['ssh2'], ['src/hosts/']],
   [['tar-stream'], ['src/hosts/', 'src/engine/archive/']],
+  [['age-encryption'], ['src/features/snapshots/kit/format.ts']],
   [['node-forge'], ['src/pki/']],
   [['conf'], ['src/profile/store.ts']],
   [['@inquirer/prompts'], ['src/frontends/']],

@@ -38,7 +38,7 @@ export function Import({ services, onImported, onBack }: ImportProps): ReactNode
     return (
       <ProposalScreen
         title={line(bold(TITLE))}
-        description={t`Choose a recovery kit or an export from another computer (NAME.etcd-wizard), or a plain profile (NAME.yaml).`}
+        description={t`Choose a recovery kit (NAME.tar.age), an export from another computer (NAME.etcd-wizard), or a plain profile (NAME.yaml).`}
         label={t`File`}
         placeholder={t`type a path`}
         isPath
@@ -57,7 +57,7 @@ export function Import({ services, onImported, onBack }: ImportProps): ReactNode
     return (
       <PassphraseScreen
         title={line(bold(TITLE))}
-        description={t`${file} is encrypted. Enter the passphrase that was chosen for the export.`}
+        description={t`${file} is encrypted. Enter the passphrase that was chosen for it.`}
         label={t`Passphrase`}
         onEnter={async (passphrase) => setOpened({ file, read: await read(passphrase) })}
         onBack={close}

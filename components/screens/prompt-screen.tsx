@@ -88,6 +88,7 @@ const SECRET_TITLES: Record<Extract<Prompt, { kind: 'secret' }>['secret']['kind'
   'sudo-password': t`Password required to become root`,
   'keyboard-interactive': t`The host is asking for input`,
   'ca-passphrase': t`CA key passphrase required`,
+  'kit-passphrase': t`Recovery kit passphrase required`,
   'vault-token': t`Vault token required`,
   'vault-password': t`Vault password required`,
   'vault-secret-id': t`Vault secret ID required`,
@@ -152,13 +153,11 @@ function SecretScreen({ question, offered, onUser }: SecretScreenProps): ReactNo
     onUser?.(user);
   };
   if (asksUser) return <UserScreen onDone={switchUser} onCancel={() => setAsksUser(false)} />;
-  // `secret.offer` is set for an optional secret, and explains that choice to the user.
   return (
     <Frame
-      title={line(bold(secret.offer?.title ?? SECRET_TITLES[secret.kind]))}
+      title={line(bold(SECRET_TITLES[secret.kind]))}
       body={[
         secret.retry && [line(' ', warn(t`That was not accepted. Try again.`)), BLANK],
-        secret.offer?.text.map((each) => [paragraph(each, columns - 2, { indent: 1 }), BLANK]),
         paragraph(secret.prompt, columns - 2, { indent: 1 }),
         BLANK,
         line('   ', input.field(columns - 4)),

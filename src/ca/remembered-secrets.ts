@@ -1,9 +1,10 @@
-/** Remembers typed CA secrets in memory, so that the wizard's live check and the run after it prompt only once. */
+/** Remembers typed secrets of CAs and kits in memory, so that a check and the run after it prompt only once. */
 import type { Interaction } from '../plan/interaction.ts';
 
 type Kind = Parameters<Interaction['secret']>[0]['kind'];
 const REMEMBERED_KINDS: readonly Kind[] = [
   'ca-passphrase',
+  'kit-passphrase',
   'p12-password',
   'vault-token',
   'vault-password',

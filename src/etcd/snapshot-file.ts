@@ -118,12 +118,15 @@ export function compareHashes(
 export const formatSnapshotName = (cluster: string, at: Date, revision: number, checksum: string): string =>
   `${cluster}-${formatStamp(at)}-r${revision}-${checksum.slice(0, 12)}.db`;
 
-/** In a scheduled snapshot, `cluster` also has the host's name. @returns undefined for any other file name */
+/** A recovery kit is named after the snapshot in it. */
+export const toKitName = (snapshot: string): string => snapshot.replace(/\.db$/, '.tar.age');
+
+/** Also takes a kit's name. In a scheduled snapshot, `cluster` also has the host's name. @returns undefined for any other file name */
 export function parseSnapshotName(
   name: string,
 ): { cluster: string; at: Date; revision: number; checksum: string } | undefined {
   const [, cluster, date, time, revision, checksum] =
-    /^([\w.-]+)-(\d{8})T(\d{6})Z-r(\d+)-([0-9a-f]{12})\.db$/.exec(name) ?? [];
+    /^([\w.-]+)-(\d{8})T(\d{6})Z-r(\d+)-([0-9a-f]{12})\.(?:db|tar\.age)$/.exec(name) ?? [];
   if (cluster === undefined || date === undefined || time === undefined || checksum === undefined) return undefined;
   const at = new Date(`${date.replace(/(....)(..)/, '$1-$2-')}T${time.replace(/(..)(..)/, '$1:$2:')}Z`);
   return Number.isNaN(at.getTime()) ? undefined : { cluster, at, revision: Number(revision), checksum };

@@ -36,6 +36,7 @@ export const SECRETS: Record<SecretKind, { what: string; flags: string[] }> = {
     what: t`The CA key passphrase`,
     flags: ['--ca-passphrase-file FILE'],
   },
+  'kit-passphrase': { what: t`The recovery kit’s passphrase`, flags: ['--passphrase-file FILE'] },
   'vault-token': {
     what: t`A Vault token`,
     flags: [t`VAULT_TOKEN in the environment, or ~/.vault-token`],

@@ -33,6 +33,8 @@ export interface Secrets {
   sudoPassword?: string;
   sshPassword?: string;
   caPassphrase?: string;
+  /** For a recovery kit or a pack. */
+  kitPassphrase?: string;
   vault?: VaultSecrets;
 }
 

@@ -122,6 +122,7 @@ export interface ConnectQuestions {
       | 'sudo-password'
       | 'keyboard-interactive'
       | 'ca-passphrase'
+      | 'kit-passphrase'
       | 'vault-token'
       | 'vault-password'
       | 'vault-secret-id'
@@ -134,8 +135,6 @@ export interface ConnectQuestions {
     mayBeEmpty?: boolean;
     /** The secret is being chosen, so no earlier answer counts. */
     isNew?: true;
-    /** Set if the secret is optional: explains the choice to the user. */
-    offer?: { title: string; text: readonly string[] };
     /** A command that makes the secret unnecessary. */
     hint?: { text: string; command: string };
     /** Present if an SSH key could replace this password. */

@@ -1,15 +1,15 @@
 /**
- * Finds recovery kits on this computer. A kit is a snapshot (NAME.db) beside a pack (NAME.etcd-wizard), which holds the
- * cluster's encrypted profile and state.
+ * Finds recovery kits on this computer. A kit is one encrypted file (NAME.tar.age) with a snapshot, the profile and the state. Up
+ * to 1.7.0, it was a snapshot (NAME.db) beside a pack (NAME.etcd-wizard).
  */
 
 import { existsSync } from 'node:fs';
-import { readdir } from 'node:fs/promises';
+import { open, readdir, rm, stat } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { parseJson } from '../base/objects.ts';
 import { unique } from '../base/unique.ts';
-import { readIfExists, writeJson } from './files.ts';
+import { readIfExists, writeAtomic, writeJson } from './files.ts';
 
 interface KitContext {
   paths: { state: string };
@@ -20,10 +20,38 @@ const MAX_FOLDERS = 20;
 
 const getFolderListPath = ({ paths }: KitContext): string => join(paths.state, 'kit-folders.json');
 
-export const toKitPack = (snapshot: string): string => snapshot.replace(/\.db$/, '.etcd-wizard');
+const AGE_MARK = Buffer.from('age-encryption.org/');
 
-/** @returns the snapshot beside a pack; undefined if there is none */
-export function findKitSnapshot(pack: string): string | undefined {
+/** Goes by the content, because a kit may have been renamed. False for a file that cannot be read. */
+export async function isKit(path: string): Promise<boolean> {
+  try {
+    // Opening a pipe would block until something writes to it.
+    if (!(await stat(path)).isFile()) return false;
+    const handle = await open(path, 'r');
+    const { buffer } = await handle.read({ buffer: Buffer.alloc(AGE_MARK.length) }).finally(() => handle.close());
+    return buffer.equals(AGE_MARK);
+  } catch {
+    return false;
+  }
+}
+
+const getKeyPath = (clusterFolder: string): string => join(clusterFolder, 'kit-key');
+
+/** Keeps the key of an imported kit until a restore, so that a recovery asks for the passphrase once. It opens no other kit. */
+export const saveImportedKey = ({ paths }: KitContext, cluster: string, key: Uint8Array): Promise<void> =>
+  writeAtomic(getKeyPath(join(paths.state, cluster)), Buffer.from(key).toString('hex'), 0o600);
+
+export async function readImportedKey({ paths }: KitContext, cluster: string): Promise<Uint8Array | undefined> {
+  const text = await readIfExists(getKeyPath(join(paths.state, cluster)));
+  return text === undefined ? undefined : Buffer.from(text, 'hex');
+}
+
+export const forgetImportedKey = ({ folder }: { folder: string }): Promise<void> =>
+  rm(getKeyPath(folder), { force: true });
+
+/** @returns the file that has the data: the kit itself, or the snapshot beside a pack; undefined if there is none */
+export async function findKitSnapshot(pack: string): Promise<string | undefined> {
+  if (await isKit(pack)) return pack;
   const snapshot = pack.replace(/\.etcd-wizard$/, '.db');
   return snapshot !== pack && existsSync(snapshot) ? snapshot : undefined;
 }

@@ -26,7 +26,7 @@ export function KitPage({ name, services, onOperate, onBack }: OperationPageProp
   return (
     <ProposalScreen
       title={line(bold(title))}
-      description={t`Saves what you need to rebuild the cluster without this computer: a snapshot (not encrypted), and an encrypted file with the profile and CA.`}
+      description={t`Saves what you need to rebuild the cluster without this computer: a snapshot, the profile and the CA, in one encrypted file.`}
       warning={warning}
       label={t`Folder`}
       placeholder={t`type a path`}

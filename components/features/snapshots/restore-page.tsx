@@ -38,13 +38,12 @@ export function RestorePage({
     placeholder: t`type the path to a snapshot`,
     isPath: true,
     proposals: list.proposals,
-    // After its download a backup is listed by its path.
-    initial: list.proposals.find(({ value }) => value === `./${lastFile}`)?.value ?? lastFile,
+    initial: lastFile,
     warning: list.warning,
     hint: [
-      list.proposals.length > 0
-        ? t`A backup on a host or off-site is downloaded, and that copy is deleted on exit.`
-        : `${t`No backups found.`} ${t`Type the path of a snapshot, or of a data directory from a member’s disk.`}`,
+      ...(list.proposals.length > 0
+        ? []
+        : [t`No backups found.`, t`Type the path of a snapshot, or of a data directory from a member’s disk.`]),
       ...(list.reasons ?? []),
     ].join(' '),
     message,

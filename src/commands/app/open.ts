@@ -9,7 +9,6 @@ import { asWizardError, EXIT } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { openApp } from '../../frontends/ink/open.ts';
 import type { CommandIo } from '../../frontends/io.ts';
-import { withDownloadCleanup } from './downloads.ts';
 import { createAppServices } from './services.ts';
 
 /**
@@ -17,7 +16,7 @@ import { createAppServices } from './services.ts';
  * @returns 0, 130 when a signal ended it, or the code of a setup that failed. @throws the error that kept `try` from starting
  */
 export async function openAppAt(io: CommandIo, start: StartAt): Promise<number> {
-  const services = withDownloadCleanup(createAppServices(io));
+  const services = createAppServices(io);
   const messages = new ExitMessages();
   let exitReport = await openApp(services, io, start, messages);
   while (exitReport.aside !== undefined && !io.signal.aborted) {

@@ -1,6 +1,6 @@
 /**
- * Reads a profile to import, for the command, the plain-text menu and the app. The file is plain YAML or a pack: an
- * encrypted file that also has the cluster's state, such as its CA.
+ * Reads a profile to import, for the command, the plain-text menu and the app. The file is plain YAML, or a pack or
+ * recovery kit: an encrypted file that also has the cluster's state, such as its CA.
  */
 
 import type { PendingImport } from '../../../components/services.ts';
@@ -14,23 +14,24 @@ import { hasOwnAuthority } from '../../profile/authority.ts';
 import { refuseSecrets } from '../../profile/secret-fields.ts';
 import { isPath, ProfileStore } from '../../profile/store.ts';
 import { ClusterState } from '../../state/cluster.ts';
-import { findKitSnapshot } from '../../state/kits.ts';
+import { findKitSnapshot, isKit, saveImportedKey } from '../../state/kits.ts';
 import { explainOtherPack, isPacked, MAX_PACKED_BYTES } from '../../state/pack.ts';
+import type { OpenedCluster } from './pack.ts';
 import { listReach } from './reach.ts';
 
-type ImportIo = Pick<CommandIo, 'paths' | 'environment'>;
+type ImportIo = Pick<CommandIo, 'paths' | 'environment' | 'signal'>;
 
 export interface ReadImport extends PendingImport {
   /** What to do because the profile came without its state. */
   advice: string[];
-  /** The path of the snapshot that lies beside the pack, if the two form a recovery kit. */
+  /** The path of the file with the data, if this is a recovery kit. */
   snapshot?: string | undefined;
 }
 
 /**
  * Saves nothing.
  * @param name replaces the profile's name
- * @returns for a pack, the function that opens it with a passphrase
+ * @returns for a pack or a kit, the function that opens it with a passphrase
  */
 export async function readImport(
   io: ImportIo,
@@ -38,9 +39,14 @@ export async function readImport(
   name?: string,
 ): Promise<ReadImport | ((passphrase: string) => Promise<ReadImport>)> {
   const store = new ProfileStore(io.paths.config);
+  if (await isKit(file)) return (passphrase) => importKit(io, store, { path: file, passphrase }, name);
   // A read error is ignored here, because `store.load` below explains it.
   const { bytes } = await readRegularFile(file, MAX_PACKED_BYTES).catch(() => ({ bytes: undefined }));
-  if (bytes && isPacked(bytes)) return (passphrase) => unpack(io, store, { bytes, path: file, passphrase }, name);
+  if (bytes && isPacked(bytes))
+    return async (passphrase) => {
+      const packed = await (await import('./pack.ts')).openPacked(io, store, { bytes, path: file, passphrase });
+      return unpack(io, store, { packed, path: file }, name);
+    };
   const why = bytes && explainOtherPack(bytes);
   if (why !== undefined) throw new WizardError('bad-input', t`${cleanLine(file)} cannot be unpacked.`, { why });
   const loaded = await store.load(isPath(file) ? file : `./${file}`);
@@ -60,18 +66,41 @@ export async function readImport(
   };
 }
 
+async function importKit(
+  io: ImportIo,
+  store: ProfileStore,
+  { path, passphrase }: { path: string; passphrase: string },
+  name: string | undefined,
+): Promise<ReadImport> {
+  const [{ checkPacked }, { readKit }, { unlockOrRefuse }] = await Promise.all([
+    import('./pack.ts'),
+    import('../snapshots/kit/format.ts'),
+    import('../snapshots/kit/open.ts'),
+  ]);
+  const key = await unlockOrRefuse(path, passphrase);
+  const packed = await checkPacked(io, store, await readKit(path, key, { signal: io.signal }), path);
+  const pending = await unpack(io, store, { packed, path }, name);
+  return {
+    ...pending,
+    async save() {
+      const profilePath = await pending.save();
+      await saveImportedKey(io, packed.name, key);
+      return profilePath;
+    },
+  };
+}
+
 async function unpack(
   io: ImportIo,
   store: ProfileStore,
-  file: { bytes: Buffer; path: string; passphrase: string },
+  { packed, path: source }: { packed: OpenedCluster; path: string },
   name: string | undefined,
 ): Promise<ReadImport> {
-  const [{ openPacked, savePacked }, { describeState }, { withPublicCopies }] = await Promise.all([
+  const [{ savePacked }, { describeState }, { withPublicCopies }] = await Promise.all([
     import('./pack.ts'),
     import('./packed-state.ts'),
     import('./public-files.ts'),
   ]);
-  const packed = await openPacked(io, store, file);
   if (name !== undefined && name !== packed.name)
     throw new WizardError('usage', t`This cluster must keep the name ${packed.name}.`, {
       why: t`Its hosts know it by that name. Nothing was saved.`,
@@ -83,7 +112,7 @@ async function unpack(
   return {
     name: packed.name,
     access: [
-      ...listReach({ profile: packed.profile, path: file.path }),
+      ...listReach({ profile: packed.profile, path: source }),
       ...lines,
       ...replaced.map((path) => t`${cleanLine(path)} is not on this computer. The profile will use the packed copy.`),
       ...(packed.isUpdate ? [t`It replaces this computer’s older profile and state. Copies of both are kept.`] : []),
@@ -91,7 +120,7 @@ async function unpack(
     // The question refers to `lines`, which say that the old CA signs until all members trust the new one.
     ...(isOtherCaSigning && { consent: t`Allow that CA to sign until then?` }),
     advice: [],
-    snapshot: findKitSnapshot(file.path),
-    save: () => savePacked(io, store, cluster, file.path),
+    snapshot: await findKitSnapshot(source),
+    save: () => savePacked(io, store, cluster, source),
   };
 }

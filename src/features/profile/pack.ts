@@ -1,7 +1,7 @@
 /**
  * Writes and reads packs. A pack is an encrypted file with a profile and its state (CA, client certificates), for use
- * on another computer. `--with-state` of `profile export` and `snapshot save` writes one, and `profile import` reads
- * it. A recovery kit is a pack with a snapshot beside it.
+ * on another computer. `profile export --with-state` writes one, and `profile import` reads it. A recovery kit has the
+ * same content, and a snapshot.
  */
 
 import { basename, dirname, join, resolve } from 'node:path';
@@ -26,14 +26,17 @@ import { ClusterState } from '../../state/cluster.ts';
 import { readIfExists, writeAtomic } from '../../state/files.ts';
 import { findKitSnapshot, rememberKitFolder } from '../../state/kits.ts';
 import { recordPack } from '../../state/last-pack.ts';
-import { openCluster, sealCluster } from '../../state/pack.ts';
+import { openCluster, type PackedCluster, sealCluster } from '../../state/pack.ts';
 import { readStateFiles, type StateFiles, selectFiles } from '../../state/packed-files.ts';
 import { readSecretFile } from '../../state/secret-file.ts';
 import { isNewerPack, replaceState } from './newer-pack.ts';
 import { describeGaps } from './pack-gaps.ts';
 import { addPublicFiles } from './public-files.ts';
 
-type PackIo = Pick<CommandIo, 'flags' | 'paths' | 'interactive' | 'stdin' | 'stderr' | 'signal' | 'environment'>;
+type PackIo = Pick<
+  CommandIo,
+  'flags' | 'paths' | 'interactive' | 'stdin' | 'stderr' | 'signal' | 'environment' | 'secrets'
+>;
 
 /** Shown if a passphrase is given for a file that is not packed. */
 export const PASSPHRASE_UNUSED = t`The passphrase was not used: only --with-state writes an encrypted file.`;
@@ -53,14 +56,12 @@ export interface OpenedCluster {
 }
 
 /**
- * Reads the pack's passphrase from `file`, or asks for it. A new one (`isNew`) must be strong, and is typed twice.
+ * Reads the pack's passphrase from `file` or the environment, or asks for it. A new one (`isNew`) must be strong, and is typed twice.
  * @throws WizardError `no-terminal` without a terminal; `bad-input` if the two entries differ
  */
 export async function askPassphrase(io: PackIo, file: string | undefined, isNew: boolean): Promise<string> {
-  if (file !== undefined) {
-    const passphrase = await readSecretFile(file);
-    return isNew ? checkNewPassphrase(passphrase) : passphrase;
-  }
+  const given = file === undefined ? io.secrets.kitPassphrase : await readSecretFile(file);
+  if (given !== undefined) return isNew ? checkNewPassphrase(given) : given;
   if (!io.interactive || io.flags.json)
     throw new WizardError('no-terminal', t`A passphrase is required.`, {
       why: t`The file contains the CA key.`,
@@ -86,10 +87,15 @@ export async function promptPassphrase(prompter: Prompter, isNew: boolean): Prom
 }
 
 /**
+ * @param writeKit writes the content into a recovery kit instead of a pack
  * @returns a function that writes the pack to an absolute path, and returns warnings and instructions for the user
  * @throws WizardError `bad-input` if there is no state to pack
  */
-export async function preparePack(io: CommandIo, { profile, text, stored: isSavedProfile, path }: LoadedProfile) {
+export async function preparePack(
+  io: CommandIo,
+  { profile, text, stored: isSavedProfile, path }: LoadedProfile,
+  writeKit?: (content: PackedCluster) => Promise<void>,
+) {
   const { name, notify } = profile;
   const state = new ClusterState(io.paths.state, name);
   const files = await readStateFiles(state.folder, name);
@@ -100,7 +106,9 @@ export async function preparePack(io: CommandIo, { profile, text, stored: isSave
   // Earlier versions stored the alert service's secret only on the hosts, so this computer may lack it.
   const lacksSecret = notify && needsSecret(notify) !== 'no' && (await state.notifySecret.read(profile)) === undefined;
   return async (target: string, passphrase: string): Promise<string[]> => {
-    await writeAtomic(target, await sealCluster({ name, profile: text, files: pack.files }, passphrase), 0o600);
+    const content = { name, profile: text, files: pack.files };
+    if (writeKit) await writeKit(content);
+    else await writeAtomic(target, await sealCluster(content, passphrase), 0o600);
     const kitFolder = await rememberIfKit(io, target);
     await recordPack(state, profile, { kitFolder });
     const { checkPackedSecrets } = await import('../handoff/connect/secrets.ts');
@@ -128,7 +136,7 @@ export async function preparePack(io: CommandIo, { profile, text, stored: isSave
 
 /** If the pack is part of a recovery kit, remembers the kit's folder for later searches, and returns it. */
 async function rememberIfKit(io: Pick<PackIo, 'paths' | 'environment'>, pack: string): Promise<string | undefined> {
-  if (findKitSnapshot(pack) === undefined) return undefined;
+  if ((await findKitSnapshot(pack)) === undefined) return undefined;
   const folder = dirname(resolve(pack));
   await rememberKitFolder(io, folder);
   return folder;
@@ -165,9 +173,23 @@ export async function openPacked(
         'etcd-wizard profile recover USER@HOST',
       ],
     });
+  return checkPacked(io, store, packed, path);
+}
+
+/**
+ * Checks the decrypted content of a pack or a kit. Saves nothing.
+ * @param packed a kit has no `name` besides the profile's
+ * @throws WizardError as {@link openPacked}
+ */
+export async function checkPacked(
+  io: Pick<PackIo, 'paths'>,
+  store: ProfileStore,
+  packed: Omit<PackedCluster, 'name'> & { name?: string },
+  path: string,
+): Promise<OpenedCluster> {
   const { profile, file } = readProfile(packed.profile, path);
   const { name } = profile;
-  if (packed.name !== name)
+  if (packed.name !== undefined && packed.name !== name)
     throw new WizardError(
       'bad-input',
       t`${path} contains the profile for ${name} but the CA for ${cleanLine(packed.name)}.`,

@@ -20,7 +20,7 @@ import { describeDeletion } from '../../wizard/profile-text.ts';
 /** What these commands need of a {@link CommandIo}. */
 export type ProfileIo = Pick<
   CommandIo,
-  'out' | 'err' | 'flags' | 'paths' | 'interactive' | 'stdin' | 'stderr' | 'signal' | 'environment'
+  'out' | 'err' | 'flags' | 'paths' | 'interactive' | 'stdin' | 'stderr' | 'signal' | 'environment' | 'secrets'
 >;
 
 export interface ExportOptions {
@@ -126,7 +126,7 @@ export async function importProfile(
   // For a pack (an encrypted export with the CA), the result is a function that takes the passphrase.
   const importOrUnlock = await (await import('./import.ts')).readImport(io, file, options.name);
   // `access` lists what the profile would contact, and `consent` is a question that needs a separate yes.
-  // `advice` is for a profile that came without its CA. `snapshot` lies beside a pack, if the two form a recovery kit.
+  // `advice` is for a profile that came without its CA. `snapshot` has the data of a recovery kit.
   const { name, access, consent, advice, snapshot, save } =
     typeof importOrUnlock === 'function'
       ? await importOrUnlock(await (await import('./pack.ts')).askPassphrase(io, options.passphraseFile, false))

@@ -30,16 +30,20 @@ export function createTransferServices(io: CommandIo): Pick<AppServices, 'findPa
       const shownPaths = new Map<string, string>();
       for (const folder of [...(await listKitFolders(io)), ...FOLDERS])
         for (const name of await readdir(expand(folder)).catch(() => []))
-          if (/^[^.].*\.etcd-wizard$/.test(name))
+          if (/^[^.].*\.etcd-wizard$/.test(name) || (name.endsWith('.age') && parseSnapshotName(name)))
             shownPaths.set(resolve(join(expand(folder), name)), `${folder}/${name}`);
       const packs = await Promise.all(
-        [...shownPaths].map(async ([path, value]) => ({ path, value, at: await readDate(path) })),
+        [...shownPaths].map(async ([path, value]) => ({
+          path,
+          value,
+          at: await readDate(path),
+          snapshot: await findKitSnapshot(path),
+        })),
       );
       return packs
         .toSorted((a, b) => b.at - a.at)
-        .map(({ path, value, at }) => {
-          // A recovery kit is a pack with a snapshot beside it.
-          const kit = parseSnapshotName(basename(findKitSnapshot(path) ?? ''));
+        .map(({ value, at, snapshot }) => {
+          const kit = parseSnapshotName(basename(snapshot ?? ''));
           const what = kit ? t`recovery kit of ${kit.cluster}, in ${dirname(value)}` : value;
           return { value, text: `${formatMoment(at)}  ${what}` };
         });

@@ -18,6 +18,8 @@ export interface RescueOptions extends AccessOptions {
   newCa?: boolean;
   /** Hosts on which another etcd is stopped, and its data moved aside. */
   takeOver?: string[];
+  /** For a recovery kit that is newer than the survivors' data. */
+  passphraseFile?: string;
   dryRun?: boolean;
   /** Whether the user reads the plan before it runs. Default: in a terminal without --yes, and in a dry run. */
   asks?: boolean;

@@ -2,6 +2,7 @@
 
 import type { Feature } from '../../runner/feature.ts';
 import { defineOperation } from '../../runner/operation.ts';
+import { KIT_PASSPHRASE_HELP } from '../snapshots/command.ts';
 import type { RescueOptions } from './context.ts';
 
 export const rescueOperation = defineOperation(() => import('./run.ts'));
@@ -19,6 +20,7 @@ export const rescue: Feature = {
         .option('--over <cluster>', 'cluster name, to go on although most members still have their data')
         .option('--other-cluster', 'use a survivor’s data although it seems to be another cluster’s')
         .option('--new-ca', 'create a self-signed CA if the old one is gone; every client needs new files')
+        .option('--passphrase-file <file>', KIT_PASSPHRASE_HELP)
         .repeatableOption('--take-over <host>', 'stop any other etcd on this host and move its data aside')
         .accessOptions()
         .runs(async (io, profile: string, options: RescueOptions) =>

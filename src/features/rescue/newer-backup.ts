@@ -4,8 +4,6 @@
  * Guard: a rescue takes the newest data. Every rescue passes here, through salvage.ts.
  */
 
-import { rm } from 'node:fs/promises';
-import { resolve } from 'node:path';
 import { asWizardError, type WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { hasKnownMember } from '../../etcd/member-id.ts';
@@ -14,6 +12,7 @@ import type { Transport } from '../../hosts/transport.ts';
 import { type Findings, warn } from '../../plan/finding.ts';
 import { fetchBackup } from '../snapshots/backups/fetch.ts';
 import { type Backup, COPIES_MS, findBackups } from '../snapshots/backups/find.ts';
+import { type DataFile, releaseData } from '../snapshots/file/data-file.ts';
 import { getToken } from '../snapshots/file/own-data.ts';
 import { inspectSnapshotFile } from '../snapshots/file/read.ts';
 import { formatRestoreCommand } from '../snapshots/restore/command-line.ts';
@@ -22,8 +21,8 @@ import type { Rescue } from './context.ts';
 type Content = Pick<SnapshotContent, 'revision' | 'members'>;
 
 export interface BackupSearch {
-  /** The path of the backup with the highest revision, if one is ahead of the survivor. */
-  file: string | undefined;
+  /** The backup with the highest revision, if one is ahead of the survivor. The caller releases it. */
+  file: DataFile | undefined;
   /** Warnings about backups that may be ahead, but are not used. */
   findings: Findings;
 }
@@ -40,7 +39,7 @@ export async function findNewerBackup(
   const request = { profile, options, questions: run.interaction };
   const { backups, hosts, copies } = await findBackups(io, { ...request, opened: transports }, COPIES_MS);
   const token = getToken(profile, await state.read());
-  const download = (name: string) =>
+  const open = (name: string) =>
     fetchBackup(io, name, {
       ...request,
       profile: { ...profile, hosts: profile.hosts.filter((host) => transports.has(host.name)) },
@@ -48,30 +47,32 @@ export async function findNewerBackup(
       report: (text) => run.emit({ type: 'note', text, transient: true }),
     });
 
-  let best: { file?: string; revision: number } = { revision: survivorData.revision };
+  let best: { file?: DataFile; revision: number } = { revision: survivorData.revision };
   const rejectedBackups: { backup: Backup; why: string }[] = [];
   let skipsDownloads = false;
   for (const backup of backups) {
     // The revision in a name only says which files are worth opening. Their content decides.
     const isRemote = backup.path === undefined;
     if (backup.revision <= best.revision || (isRemote && skipsDownloads)) continue;
+    let file: DataFile | undefined;
     try {
-      const file = resolve(backup.path ?? (await download(backup.name)));
+      file = await open(backup.path ?? backup.name);
       const content = await inspectSnapshotFile(file);
       if (hasSameHistory(content, survivorData, token)) {
-        if (content.revision > best.revision) best = { file, revision: content.revision };
+        if (content.revision <= best.revision) continue;
+        await releaseData(best.file);
+        best = { file, revision: content.revision };
         continue;
       }
       rejectedBackups.push({ backup, why: t`It seems to be from before a restore, or from another cluster.` });
       // Backups come newest first, so the remaining remote ones are from before that restore, too.
-      if (isRemote) {
-        skipsDownloads = true;
-        await rm(file);
-      }
+      if (isRemote) skipsDownloads = true;
     } catch (thrown) {
       const error = asWizardError(thrown);
       if (error.code === 'interrupted') throw error;
       rejectedBackups.push({ backup, why: formatError(error) });
+    } finally {
+      if (file !== best.file) await releaseData(file);
     }
   }
   // Hosts and off-site copies whose backups could not be listed.

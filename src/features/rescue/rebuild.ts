@@ -93,7 +93,7 @@ async function prepareRequest(rescue: Rescue, { salvage, interrupted }: Rebuild)
   // salvage.ts has already checked that the data is this cluster's, so `otherCluster` skips the restore's own check.
   const prepared = await prepareRestore(io, loaded, reference, {
     ...options,
-    file: decisions.file,
+    file: salvage.data,
     otherCluster: true,
   });
   const goneHosts = profile.hosts

@@ -2,7 +2,6 @@
  * `rescue`: saves the newest data that is left as a snapshot (salvage.ts), and restores it on the remaining hosts (rebuild.ts).
  */
 
-import { rm } from 'node:fs/promises';
 import { WizardError } from '../../base/errors.ts';
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
@@ -17,6 +16,7 @@ import { type Converge, type OperationRequest, planRequest } from '../../runner/
 import { ClusterState } from '../../state/cluster.ts';
 import { readLostHosts } from '../../state/lost-hosts.ts';
 import { readUnappliedEdits } from '../../state/unapplied-edits.ts';
+import { releaseData } from '../snapshots/file/data-file.ts';
 import { convergeWithOffer } from '../snapshots/restore/offer-new-ca.ts';
 import { listNextSteps } from '../snapshots/restore/run.ts';
 import type { Rescue, RescueOptions } from './context.ts';
@@ -42,7 +42,7 @@ export async function buildRequest(
 }
 
 /**
- * `rescue --dry-run`. The plan depends on the data, so a copy of the data is read, and deleted afterward.
+ * `rescue --dry-run`. The plan depends on the data, so a temporary copy of the data is read.
  * @returns the exit code, as for `plan`
  */
 export async function planRescue(given: CommandIo, reference: string, options: RescueOptions): Promise<number> {
@@ -58,8 +58,7 @@ export async function planRescue(given: CommandIo, reference: string, options: R
     const converge: Converge = (request, context) => convergeOverSsh(io, request, options, context);
     return await planRequest(io, await buildRebuild(rescue, { salvage, interrupted }, converge), options);
   } finally {
-    // A snapshot that existed before this dry run, such as a backup, must stay.
-    if (salvage.isNewFile) await rm(salvage.decisions.file);
+    await releaseData(salvage.data);
   }
 }
 
@@ -96,6 +95,10 @@ async function withPresentLayout(loaded: LoadedProfile, state: ClusterState): Pr
 async function rescueCluster(rescue: Rescue, converge: Converge): Promise<RunEnd> {
   const interrupted = await findInterrupted(rescue);
   const salvage = await salvageData(rescue, interrupted);
+  return restoreSalvage(rescue, { salvage, interrupted }, converge).finally(() => releaseData(salvage.data));
+}
+
+async function restoreSalvage(rescue: Rescue, { salvage, interrupted }: Rebuild, converge: Converge): Promise<RunEnd> {
   const { gone, survivor, survivorRevision, file } = salvage.decisions;
   // The need for a rescue is checked again after the confirmation: hosts may have come back while the data was read, or while
   // the plan was on the screen.

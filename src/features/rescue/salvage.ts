@@ -5,8 +5,7 @@
  * and the known backups (newer-backup.ts) here.
  */
 
-import { rename, rm } from 'node:fs/promises';
-import { basename, join } from 'node:path';
+import { isAbsolute } from 'node:path';
 import { WizardError } from '../../base/errors.ts';
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
@@ -18,11 +17,14 @@ import type { RescueRecord } from '../../plan/controller-state.ts';
 import type { Findings } from '../../plan/finding.ts';
 import { buildConnectOptions, withTransports } from '../../runner/connect-options.ts';
 import { withLastSeen } from '../../state/last-seen.ts';
+import { openLocalBackup } from '../snapshots/backups/fetch.ts';
 import { getRescueFolder } from '../snapshots/backups/find.ts';
+import { type DataFile, getFileName, getOrigin, keepCopy, releaseData } from '../snapshots/file/data-file.ts';
 import { isOfOtherCluster } from '../snapshots/file/own-data.ts';
 import { readSnapshotFile } from '../snapshots/file/read.ts';
 import type { SavedSnapshot } from '../snapshots/file/save.ts';
-import { captureSnapshot, recordSnapshot } from '../snapshots/file/take.ts';
+import { getTemporaryTarget } from '../snapshots/file/spool.ts';
+import { captureSnapshot, recordMembers, reportSnapshot } from '../snapshots/file/take.ts';
 import { formatCommand } from './command-line.ts';
 import type { Rescue } from './context.ts';
 import type { Interrupted } from './interrupted.ts';
@@ -38,8 +40,8 @@ export interface Salvage {
   answering: string[];
   /** Warnings about backups that may be newer, but are not used. */
   findings: Findings;
-  /** This run has written the snapshot. */
-  isNewFile: boolean;
+  /** The snapshot that `decisions` names. The caller releases it. */
+  data: DataFile;
 }
 
 /** @throws WizardError */
@@ -83,13 +85,33 @@ async function reuseSnapshot(
   transports: Transports,
   { begunAt: _begunAt, startsOver: _startsOver, ...earlierDecisions }: Interrupted,
 ): Promise<Salvage> {
-  const content = await readSnapshotFile(earlierDecisions.file);
-  const { file, findings } = await findNewerBackup(rescue, transports, content);
-  const newerBackup = file !== undefined && {
-    file,
+  const { io, loaded, options, run } = rescue;
+  const request = { cluster: loaded.profile.name, passphraseFile: options.passphraseFile, questions: run.interaction };
+  const data = await openLocalBackup(io, earlierDecisions.file, request);
+  const content = await readSnapshotFile(data);
+  const { file: backup, findings } = await findNewerBackup(rescue, transports, content);
+  if (backup === undefined) return { decisions: { ...earlierDecisions, gone }, data, answering, findings };
+  await releaseData(data);
+  const newerBackup = {
+    file: await keepBackup(rescue, backup),
     survivorRevision: earlierDecisions.survivorRevision ?? content.revision,
   };
-  return { decisions: { ...earlierDecisions, gone, ...newerBackup }, answering, findings, isNewFile: false };
+  return { decisions: { ...earlierDecisions, gone, ...newerBackup }, data: backup, answering, findings };
+}
+
+/**
+ * Saves the chosen data in the state folder, because an interrupted rescue continues with it. A dry run saves nothing.
+ * @returns its path; in a dry run, its name
+ */
+async function keepData({ io, loaded, options }: Rescue, data: DataFile, name: string): Promise<string> {
+  if (options.dryRun) return name;
+  return keepCopy(data, { folder: getRescueFolder(io, loaded.profile.name), folderOption: 'XDG_STATE_HOME' }, name);
+}
+
+/** Only a download is saved: a file or a kit on this computer can be opened again. @returns its path */
+async function keepBackup(rescue: Rescue, backup: DataFile): Promise<string> {
+  const origin = getOrigin(backup);
+  return isAbsolute(origin) ? origin : keepData(rescue, backup, getFileName(backup));
 }
 
 /**
@@ -105,9 +127,7 @@ async function readSurvivors(
   const { io, loaded, reference, options, state, run } = rescue;
   const profile = { ...loaded.profile, hosts: loaded.profile.hosts.filter(({ name }) => sources.has(name)) };
   const snapshotRun = { ...run, profile, profileName: reference, state };
-  const folder = getRescueFolder(io, profile.name);
-  // `folderOption` is what an error advises for choosing another folder.
-  const saved = await captureSnapshot(snapshotRun, sources, { folder, folderOption: 'XDG_STATE_HOME' });
+  const saved = await captureSnapshot(snapshotRun, sources, getTemporaryTarget(io));
   // `survivor` had the newest data. `unread` says why the data of other members could not be read.
   const { member: survivor, logProblem, unread } = saved;
   const origin = { gone, survivors: withData, survivor, unread };
@@ -115,17 +135,21 @@ async function readSurvivors(
     await assertOwnData(rescue, saved, gone, sources);
     const { file: backup, findings } = await findNewerBackup(rescue, transports, saved);
     if (backup !== undefined) {
-      const newerBackup = { file: backup, survivorRevision: saved.revision };
-      return { decisions: { ...origin, ...newerBackup }, answering, findings, isNewFile: false };
+      await releaseData(saved.data);
+      const newerBackup = { file: await keepBackup(rescue, backup), survivorRevision: saved.revision };
+      return { decisions: { ...origin, ...newerBackup }, data: backup, answering, findings };
     }
     // Named like a scheduled backup, so that the list of backups shows whose data it is.
-    const file = join(folder, basename(saved.file).replace(profile.name, `${profile.name}-${survivor}`));
-    await rename(saved.file, file);
-    if (!options.dryRun) await recordSnapshot(snapshotRun, { ...saved, file });
-    return { decisions: { ...origin, file, logProblem }, answering, findings, isNewFile: true };
-  } finally {
-    // An unused snapshot is deleted, or it would be listed as the latest backup. A used one has been renamed by now.
-    await rm(saved.file, { force: true });
+    const file = await keepData(rescue, saved.data, saved.file.replace(profile.name, `${profile.name}-${survivor}`));
+    const salvage = { decisions: { ...origin, file, logProblem }, answering, findings };
+    if (options.dryRun) return { ...salvage, data: saved.data };
+    await releaseData(saved.data);
+    await recordMembers(snapshotRun, saved);
+    reportSnapshot(snapshotRun, { ...saved, file });
+    return { ...salvage, data: file };
+  } catch (thrown) {
+    await releaseData(saved.data);
+    throw thrown;
   }
 }
 

@@ -5,12 +5,14 @@ import type { CopyReadOptions } from './copies/read.ts';
 import type { RestoreKeysOptions } from './keys/run.ts';
 import { scheduleOperation } from './operations.ts';
 import type { RestoreOptions } from './restore/run.ts';
-import type { PackOptions, SaveOptions } from './save.ts';
+import type { PackOptions } from './save.ts';
+import type { SaveOptions } from './save-run.ts';
 import type { ScheduleOptions } from './schedule/run.ts';
 import type { ShowOptions } from './show.ts';
 
-const FILE_HELP = 'snapshot file, or a name from "snapshot list" to download';
+const FILE_HELP = 'snapshot file, recovery kit, or a name from "snapshot list"';
 const FROM_HELP = 'current location of the off-site copies, in --copy-to format; default: the configured one';
+export const KIT_PASSPHRASE_HELP = 'passphrase of a recovery kit; or set ETCD_WIZARD_PASSPHRASE';
 
 export function defineSnapshotCommands(snapshot: CliCommand): void {
   snapshot
@@ -37,9 +39,9 @@ function addSavingCommands(snapshot: CliCommand): void {
     .option('--to <dir>', 'output directory; default: the current directory')
     .option(
       '--with-state',
-      'save a recovery kit: add the profile, CA and client certificates, encrypted with a passphrase',
+      'save a recovery kit: one encrypted file with the snapshot, profile, CA and client certificates',
     )
-    .option('--passphrase-file <file>', 'file with that passphrase; default: prompt')
+    .option('--passphrase-file <file>', KIT_PASSPHRASE_HELP)
     .accessOptions()
     .runs(async (io, profile: string, options: SaveOptions & PackOptions) =>
       (await import('./save.ts')).saveToFile(io, profile, options),
@@ -95,6 +97,7 @@ function addReadingCommands(snapshot: CliCommand): void {
       'etcd-wizard snapshot show FILE --compare homelab',
     )
     .option('--compare <profile>', 'also show which keys have been deleted or changed in this cluster')
+    .option('--passphrase-file <file>', KIT_PASSPHRASE_HELP)
     .option('--from <place>', FROM_HELP)
     .accessOptions()
     .runs(async (io, file: string, prefix: string | undefined, options: ShowOptions) =>
@@ -114,6 +117,7 @@ function addReadingCommands(snapshot: CliCommand): void {
     .dryRunOption()
     .option('--over <cluster>', 'cluster name, to confirm replacing the data of a working cluster')
     .advancedOptions()
+    .option('--passphrase-file <file>', KIT_PASSPHRASE_HELP)
     .option('--from <place>', FROM_HELP)
     .option('--other-cluster', 'allow a snapshot from another cluster')
     .option('--skip-revocations', 'ignore revocations that only the snapshot lists')
@@ -137,6 +141,7 @@ function addReadingCommands(snapshot: CliCommand): void {
     .dryRunOption()
     .advancedOptions()
     .option('--without-lease', 'include keys whose lease has expired; they are restored without a lease')
+    .option('--passphrase-file <file>', KIT_PASSPHRASE_HELP)
     .option('--from <place>', FROM_HELP)
     .accessOptions()
     .runs(async (io, profile: string, file: string, options: RestoreKeysOptions) =>

@@ -56,7 +56,7 @@ export const snapshots: Feature = {
   ],
   operations: {
     ...operations,
-    'recovery-kit': { start: async (...args) => (await import('./kit.ts')).saveKit(...args) },
+    'recovery-kit': { start: async (...args) => (await import('./kit/save.ts')).saveKit(...args) },
   },
   // How an interrupted `restore-keys` is reported.
   journal: { keys: { describe: () => t`Restoring keys from a snapshot has not finished.` } },

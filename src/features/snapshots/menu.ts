@@ -7,6 +7,7 @@ import {
 } from '../../../components/features/snapshots/actions.ts';
 import { listRows } from '../../../components/features/snapshots/keys-rows.ts';
 import { t } from '../../base/language.ts';
+import { RememberedSecrets } from '../../ca/remembered-secrets.ts';
 import { formatKey, parseKey } from '../../etcd/key-text.ts';
 import type { PlainMenuEntry } from '../../frontends/plain/menu.ts';
 import { createInteraction } from '../../frontends/run.ts';
@@ -59,7 +60,9 @@ export async function restoreWithPrompts(tools: MenuTools, name: string): Promis
 }
 
 /** Lets the user browse a snapshot's keys by prefix, like folders, and restores one key or all deleted keys of a folder. */
-async function restoreKeysWithPrompts(tools: MenuTools, name: string): Promise<void> {
+async function restoreKeysWithPrompts(given: MenuTools, name: string): Promise<void> {
+  // A kit is opened twice, to browse and to restore, but its passphrase is typed once.
+  const tools = { ...given, io: { ...given.io, remembered: given.io.remembered ?? new RememberedSecrets() } };
   const { io, services, prompter } = tools;
   const file = await chooseBackup(tools, name);
   if (file === undefined) return;

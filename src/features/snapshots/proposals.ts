@@ -1,6 +1,5 @@
 /** For the app and the plain-text menu: lists the backups to choose from for a restore, and opens one to browse its keys. */
 
-import { resolve } from 'node:path';
 import type { BackupList, HostAccess, OpenedSnapshot, Proposal } from '../../../components/operations.ts';
 import { asWizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
@@ -9,10 +8,10 @@ import { formatMoment } from '../../etcd/snapshot-file.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { formatTable } from '../../frontends/text.ts';
 import { openProfile } from '../../profile/store.ts';
-import { expandHome } from '../../state/paths.ts';
 import { formatBytes } from '../../terminal/units.ts';
 import { fetchBackup } from './backups/fetch.ts';
 import { type Backup, COPIES_MS, findBackups, formatPlaces } from './backups/find.ts';
+import { type DataFile, releaseData } from './file/data-file.ts';
 import { openKeys } from './keys/open.ts';
 import { compareWith } from './show.ts';
 
@@ -69,7 +68,7 @@ export async function openSnapshot(
 ): Promise<OpenedSnapshot> {
   const io = withSignal(given, access);
   const { profile } = await openProfile(io, name);
-  const localFile = await fetchBackup(io, file, {
+  const data = await fetchBackup(io, file, {
     profile,
     reference: name,
     options: {},
@@ -77,8 +76,11 @@ export async function openSnapshot(
     // The page has its own progress indicator.
     report: () => undefined,
   });
-  const path = resolve(expandHome(localFile, io.environment.HOME || undefined));
-  const { source } = await openKeys(path, { signal: io.signal });
+  return compareSnapshot(io, name, data).finally(() => releaseData(data));
+}
+
+async function compareSnapshot(io: CommandIo, name: string, data: DataFile): Promise<OpenedSnapshot> {
+  const { source } = await openKeys(data, { signal: io.signal });
   try {
     const { table } = source;
     // The empty prefix compares all keys. If the comparison fails, the keys can still be browsed.

@@ -2,7 +2,6 @@
  * `snapshot show`: lists a snapshot's keys by prefix, like folders. With `--compare`, it also shows which have been deleted or
  * changed in the cluster since.
  */
-import { basename, resolve } from 'node:path';
 import { cleanLine } from '../../base/clean.ts';
 import { EXIT, WizardError } from '../../base/errors.ts';
 import { formatCount } from '../../base/format.ts';
@@ -18,10 +17,10 @@ import { formatTable } from '../../frontends/text.ts';
 import { openProfile, ProfileStore } from '../../profile/store.ts';
 import { loadSecretFiles } from '../../runner/converge.ts';
 import { withSavedTarget } from '../../runner/saved-target.ts';
-import { expandHome } from '../../state/paths.ts';
 import { formatBytes } from '../../terminal/units.ts';
-import { fetchBackup, isBackupName } from './backups/fetch.ts';
+import { fetchBackup, isBackupName, openLocalBackup } from './backups/fetch.ts';
 import type { CopyReadOptions } from './copies/read.ts';
+import { type DataFile, getFileName, getOrigin, releaseData } from './file/data-file.ts';
 import { askCluster } from './keys/ask-cluster.ts';
 import { type Comparison, compareKeys } from './keys/compare.ts';
 import { openKeys } from './keys/open.ts';
@@ -46,16 +45,24 @@ export async function showSnapshot(
   typedPrefix: string | undefined,
   options: ShowOptions,
 ): Promise<number> {
-  const { compare } = options;
   const io = await loadSecretFiles(given, options);
-  const path = resolve(expandHome(await locateFile(io, file, options), io.environment.HOME || undefined));
-  const prefix = parseKey(typedPrefix ?? '');
-  const { source: snapshot, revision } = await openKeys(path, { prefix, signal: io.signal });
+  const data = await locateFile(io, file, options);
+  const view = { file, prefix: parseKey(typedPrefix ?? ''), compare: options.compare };
+  return showKeys(io, data, view).finally(() => releaseData(data));
+}
+
+/** @param view.file as the user typed it */
+async function showKeys(
+  io: CommandIo,
+  data: DataFile,
+  { file, prefix, compare }: { file: string; prefix: string; compare: string | undefined },
+): Promise<number> {
+  const { source: snapshot, revision } = await openKeys(data, { prefix, signal: io.signal });
   try {
     if (snapshot.table.size === 0 && prefix !== '')
       throw new WizardError(
         'bad-input',
-        t`No key in ${cleanLine(basename(path))} starts with "${formatKey(prefix)}".`,
+        t`No key in ${cleanLine(getFileName(data))} starts with "${formatKey(prefix)}".`,
         {
           next: [t`List the available keys:`, quoteAll(['etcd-wizard', 'snapshot', 'show', file])],
         },
@@ -63,16 +70,16 @@ export async function showSnapshot(
     const compared = compare === undefined ? undefined : await compareWith(io, compare, snapshot, prefix);
     const folder = listFolder(snapshot.table, prefix, compared?.changes);
     if (io.flags.json) {
-      io.out(formatJsonLine({ file: path, revision, ...toJson(folder, compared) }));
+      io.out(formatJsonLine({ file: getOrigin(data), revision, ...toJson(folder, compared) }));
       return EXIT.ok;
     }
-    const at = parseSnapshotName(basename(path))?.at;
+    const at = parseSnapshotName(getFileName(data))?.at;
     const facts = [
       ...(revision === undefined ? [] : [t`revision ${revision}`]),
       ...(at === undefined ? [] : [formatMoment(at)]),
       formatCount(snapshot.table.size, 'key'),
     ];
-    io.out(`${cleanLine(basename(path))}: ${facts.join(', ')}`);
+    io.out(`${cleanLine(getFileName(data))}: ${facts.join(', ')}`);
     if (folder.entries.length > 0) for (const line of formatFolder(folder, compared !== undefined)) io.out(line);
     if (compare !== undefined && compared !== undefined)
       for (const line of formatComparison(compared, { file, profile: compare, prefix })) io.out(line);
@@ -86,12 +93,13 @@ export async function showSnapshot(
  * Downloads the file if it names a backup elsewhere. The cluster is the one of `--compare`, or else the saved cluster whose
  * name is a prefix of the backup's name.
  */
-async function locateFile(io: CommandIo, file: string, options: ShowOptions): Promise<string> {
-  if (!isBackupName(file)) return file;
-  const reference = options.compare ?? (await findSavedCluster(io, file));
-  if (reference === undefined) return file;
+async function locateFile(io: CommandIo, file: string, options: ShowOptions): Promise<DataFile> {
+  const questions = await createInteraction(io);
+  const reference = options.compare ?? (isBackupName(file) ? await findSavedCluster(io, file) : undefined);
+  if (reference === undefined)
+    return openLocalBackup(io, file, { cluster: undefined, passphraseFile: options.passphraseFile, questions });
   const { profile } = await openProfile(io, reference);
-  return fetchBackup(io, file, { profile, reference, options, questions: await createInteraction(io) });
+  return fetchBackup(io, file, { profile, reference, options, questions });
 }
 
 async function findSavedCluster(io: CommandIo, file: string): Promise<string | undefined> {

@@ -200,12 +200,12 @@ describe('"snapshot save"', () => {
 });
 
 it.each([
-  ['another cluster’s card is refused before it is saved as a backup', STRANGERS, 65, 0],
-  ...variants(['the cluster’s own card is restored', undefined, 0, 1]),
-])('%s', async (_, memberIds, code, saved) => {
+  ['another cluster’s card is refused before it is saved as a backup', STRANGERS, 65],
+  ...variants(['the cluster’s own card is restored', undefined, 0]),
+])('%s', async (_, memberIds, code) => {
   const folder = join(cluster.path, 'card/member/snap');
   await mkdir(folder, { recursive: true });
   await writeFile(join(folder, 'db'), cluster.formatData({ revision: 9, memberIds }).subarray(0, -CHECKSUM_BYTES));
   expect(await cluster.try('snapshot restore lab card --over lab --yes')).toMatchObject({ code });
-  expect((await readdir(cluster.path)).filter((name) => name.endsWith('.db'))).toHaveLength(saved);
+  expect((await readdir(cluster.path)).filter((name) => name.endsWith('.db'))).toEqual([]);
 });

@@ -1,11 +1,11 @@
 /** Which backup a rescue prefers to the survivor's data. The hosts are fakes. */
 import { createHash } from 'node:crypto';
 import { existsSync, writeFileSync } from 'node:fs';
-import { basename } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { formatSnapshotName } from '../../../src/etcd/snapshot-file.ts';
 import { findNewerBackup } from '../../../src/features/rescue/newer-backup.ts';
 import { HOST_BACKUPS } from '../../../src/features/snapshots/backups/on-hosts.ts';
+import { getFileName, releaseData } from '../../../src/features/snapshots/file/data-file.ts';
 import { flattenFindings } from '../../../src/plan/finding.ts';
 import { openProfile } from '../../../src/profile/store.ts';
 import { CAUTIOUS, fakeIo } from '../../commands/app/fake-io.ts';
@@ -66,8 +66,9 @@ async function search(backups: Backup[], { survivorIds = [OWN], listingCode = 0,
     revision: 10,
     members,
   });
+  await releaseData(file);
   return {
-    chosen: file && files.findIndex(({ name }) => name === basename(file)),
+    chosen: file && files.findIndex(({ name }) => name === getFileName(file)),
     findings: flattenFindings(findings).map(({ id }) => id),
     downloads,
     absent: files.flatMap(({ name }, index) => (existsSync(name) ? [] : index)),
@@ -93,7 +94,7 @@ it('downloads only from the hosts that take part', async () => {
   expect(await search([{ named: 20, isRemote: true }])).toMatchObject({ chosen: 0, downloads: ['0 from pi1'] });
 });
 
-it('deletes a download from before a restore, and then opens only local files', async () => {
+it('drops a download from before a restore, and then opens only local files', async () => {
   const backups: Backup[] = [{ named: 40, id: STRANGER, isRemote: true }, { named: 30, isRemote: true }, { named: 20 }];
   expect(await search(backups)).toMatchObject({ chosen: 2, downloads: ['0 from pi1'], absent: [0, 1] });
 });

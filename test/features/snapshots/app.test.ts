@@ -1,11 +1,7 @@
 /** Backups in the app and in the plain menu. */
-import { mkdtemp, readdir, writeFile } from 'node:fs/promises';
+import { readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { WizardError } from '../../../src/base/errors.ts';
-import { withDownloadCleanup } from '../../../src/commands/app/downloads.ts';
-import { createAppServices } from '../../../src/commands/app/services.ts';
-import { CAUTIOUS, fakeIo } from '../../commands/app/fake-io.ts';
 import { expectMenu, expectMenuShowsCommand, operateInApp } from '../../support/app.ts';
 import { FakeCluster } from '../../support/fake-cluster.ts';
 
@@ -82,28 +78,9 @@ it('the menu opens a snapshot without a client certificate, and says why it cann
   );
 });
 
-it('the app saves a snapshot and a pack as the recovery kit', async () => {
+it('the app saves a recovery kit as one file', async () => {
   const to = join(cluster.path, 'kit');
   const { summary } = await operateInApp(cluster, { kind: 'recovery-kit', to, passphrase: 'correct horse battery' });
-  expect(summary).toMatch(/^Recovery kit saved\.\n {2}~\/kit\n/);
-  expect((await readdir(to)).map((name) => name.split('.').at(-1))).toEqual(['db', 'etcd-wizard']);
-});
-
-it.each([
-  ['deletes a backup that it downloaded', FILE, undefined, false],
-  ['keeps the download of an unfinished restore', FILE, new WizardError('interrupted', 'Stopped.'), true],
-  ['keeps the user’s own snapshot', `./${FILE}`, undefined, true],
-])('on exit, the app %s', async (_name, file, error, isKept) => {
-  const folder = process.cwd();
-  process.chdir(await mkdtemp(join(cluster.path, 'work-')));
-  onTestFinished(() => process.chdir(folder));
-  if (file !== FILE) await writeFile(file, '');
-  const io = fakeIo(cluster.path);
-  const services = withDownloadCleanup({
-    ...createAppServices(io),
-    operate: () => writeFile(file, '').then(() => ({ outcome: error ? 'interrupted' : 'healthy', summary: [], error })),
-  });
-  await services.operate('lab', { kind: 'restore', file }, { interaction: CAUTIOUS, emit() {}, signal: io.signal });
-  await services.waitForCleanup();
-  expect(await readdir('.')).toEqual(isKept ? [FILE] : []);
+  expect(summary).toMatch(/^Recovery kit saved\.\n {2}~\/kit\/lab-/);
+  expect(await readdir(to)).toEqual([expect.stringMatching(/\.tar\.age$/)]);
 });

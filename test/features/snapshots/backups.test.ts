@@ -1,4 +1,5 @@
 /** Backups are listed and downloaded by name, from fake hosts. */
+
 import { createHash } from 'node:crypto';
 import { mkdir, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -6,6 +7,7 @@ import { beforeEach, expect, it } from 'vitest';
 import { HOST_BACKUPS, MISSING } from '../../../src/features/snapshots/backups/on-hosts.ts';
 import { READ_COPIES_ON_HOST } from '../../../src/features/snapshots/copies/scripts.ts';
 import { FakeCluster } from '../../support/fake-cluster.ts';
+import { findFilesWith } from '../../support/find-files.ts';
 
 const cluster = new FakeCluster('serving');
 const { pi1, pi2 } = cluster.hosts;
@@ -76,10 +78,10 @@ it('finds the backups that remain after they were turned off', async () => {
   expect(await show(name('lab-pi1', 11))).toMatchObject({ code: 0 });
 });
 
-it('downloads the backup whose keys are to be restored', async () => {
+it('downloads the backup whose keys are to be restored, and keeps no copy', async () => {
   const file = name('lab-pi1', 11);
   expect(await run('restore-keys', './lab.yaml', file, '--key', 'app', '--dry-run')).toMatchObject({ code: 2 });
-  expect(await listFiles()).toEqual([file]);
+  expect(findFilesWith('before', [cluster.path])).toEqual([]);
 });
 
 it('keeps nothing of a corrupt backup, and takes its off-site copy if there is one', async () => {
@@ -108,6 +110,7 @@ it('opens a snapshot from before an upgrade by its name', async () => {
 it('refuses a name that no place has, and reports a file that cannot be written', async () => {
   expect(await show(name('lab-pi1', 20))).toMatchObject({ code: 65 });
   expect(await listFiles()).toEqual([]);
-  await mkdir(join(cluster.path, `${name('lab-pi1', 11)}.part`));
+  // No process has this ID, so the wizard tries to remove it as a file.
+  await mkdir(join(cluster.path, '.local/state/etcd-wizard/.etcd-wizard-snapshot.99999999.ab'));
   expect(await show(name('lab-pi1', 11))).toMatchObject({ error: { code: 'state' } });
 });

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
-import { describeSaved } from '../../../src/features/snapshots/save.ts';
+import { describeSaved } from '../../../src/features/snapshots/describe-saved.ts';
 
 it('warns of a snapshot without a quorum, whose restored data could not be compared', () => {
   const saved = { file: 'a.db', bytes: 1, checksum: '', revision: 7, at: new Date(0), members: [], member: 'pi1' };
   const lines = describeSaved(
-    { ...saved, hasQuorum: false, isFromDisk: false, check: { place: 'pi2', result: 'unknown' } },
+    { ...saved, data: 'a.db', hasQuorum: false, isFromDisk: false, check: { place: 'pi2', result: 'unknown' } },
     { profile: '', state: '' },
   );
   expect(lines.slice(1, 4)).toEqual([

@@ -1,7 +1,4 @@
-/**
- * Turns a name from `snapshot list` into a file on this computer, downloading it from a host or the off-site copies if
- * necessary.
- */
+/** Opens what the user names as a snapshot: a file, a recovery kit, or a backup from `snapshot list`. */
 
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
@@ -13,7 +10,12 @@ import type { CommandIo } from '../../../frontends/io.ts';
 import type { ProfileHost } from '../../../profile/schema.ts';
 import { getSchedule } from '../../../profile/snapshots-schema.ts';
 import { buildConnectOptions, withTransports } from '../../../runner/connect-options.ts';
+import { isKit } from '../../../state/kits.ts';
+import { expandHome } from '../../../state/paths.ts';
 import { type BackupRequest, downloadCopy } from '../copies/read.ts';
+import type { DataFile } from '../file/data-file.ts';
+import { getTemporaryTarget, type Spool } from '../file/spool.ts';
+import type { KitRequest } from '../kit/open.ts';
 import { listLocalBackups } from './find.ts';
 import { downloadFromHost } from './on-hosts.ts';
 
@@ -32,22 +34,37 @@ export const isBackupName = (file: string): boolean =>
   parseSnapshotName(file) !== undefined && !existsSync(resolve(file));
 
 /**
- * Returns the local path of a backup, after downloading it into the current folder if necessary. An argument that is not
- * a backup's name is returned as it is.
+ * Decrypts a kit. Any other file is returned as its absolute path.
+ * @returns a file that the caller releases
  * @throws WizardError
  */
-export async function fetchBackup(io: CommandIo, file: string, request: FetchRequest): Promise<string> {
-  if (!isBackupName(file)) return file;
-  const { profile, options, report = (text: string) => void (io.flags.json || io.err(text)) } = request;
+export async function openLocalBackup(io: CommandIo, file: string, request: KitRequest): Promise<DataFile> {
+  const path = resolve(expandHome(file, io.environment.HOME || undefined));
+  return (await isKit(path)) ? (await import('../kit/open.ts')).openKitSnapshot(io, path, request) : path;
+}
+
+/**
+ * Like `openLocalBackup`, but also finds a backup by its name, and downloads it if necessary.
+ * @returns a file that the caller releases
+ * @throws WizardError
+ */
+export async function fetchBackup(io: CommandIo, file: string, request: FetchRequest): Promise<DataFile> {
+  const { profile, options, questions, report = (text: string) => void (io.flags.json || io.err(text)) } = request;
+  const openLocal = (path: string) =>
+    openLocalBackup(io, path, { cluster: profile.name, passphraseFile: options.passphraseFile, questions });
+  if (!isBackupName(file)) return openLocal(file);
   const { path } = (await listLocalBackups(io, profile)).find(({ name }) => name === file) ?? {};
-  if (path !== undefined) return path;
+  if (path !== undefined) return openLocal(path);
   const sources = listSources(io, file, request);
-  if (sources.length === 0) return file;
+  if (sources.length === 0) return openLocal(file);
   report(t`Fetching ${file}`);
   const failures: WizardError[] = [];
   for (const source of sources) {
     try {
-      if (await source()) return resolve(file);
+      const spool = await source();
+      if (spool === undefined) continue;
+      spool.origin = file;
+      return spool;
     } catch (thrown) {
       const failure = asWizardError(thrown);
       // The code `state` means that this computer cannot store the file, so no other source would help.
@@ -60,18 +77,18 @@ export async function fetchBackup(io: CommandIo, file: string, request: FetchReq
 }
 
 /**
- * Lists a download function for each location that may have the backup, the most likely first. Each returns false if
+ * Lists a download function for each location that may have the backup, the most likely first. Each returns undefined if
  * its location does not have it.
  */
-function listSources(io: CommandIo, name: string, request: FetchRequest): (() => Promise<boolean>)[] {
+function listSources(io: CommandIo, name: string, request: FetchRequest): (() => Promise<Spool | undefined>)[] {
   const { profile, options, questions } = request;
-  const fromCopies = () => downloadCopy(io, name, request).then(() => true);
+  const fromCopies = () => downloadCopy(io, name, request);
   if (options.from !== undefined) return [fromCopies];
   const fromHost = (host: ProfileHost) => () =>
     withTransports([host], buildConnectOptions(io, questions, io.signal, options), async (transportsOrErrors) => {
       const transport = transportsOrErrors.get(host.name);
       if (transport instanceof WizardError) throw transport;
-      return transport !== undefined && downloadFromHost(transport, profile, name, io.signal);
+      return transport && downloadFromHost(transport, profile, name, getTemporaryTarget(io), io.signal);
     });
   const hosts = name.startsWith(`${profile.name}-`) ? profile.hosts : [];
   // The name of a scheduled snapshot begins with CLUSTER-HOST.

@@ -1,4 +1,5 @@
 /** Lists and downloads the snapshots that hosts keep. Only root can read them; etcd need not be running. */
+
 import { posix } from 'node:path';
 import { asWizardError, WizardError } from '../../../base/errors.ts';
 import { fillScript } from '../../../base/fill-script.ts';
@@ -10,6 +11,7 @@ import type { Profile } from '../../../profile/schema.ts';
 import { DEFAULT_SCHEDULE, getSnapshotFolder } from '../../../profile/snapshots-schema.ts';
 import { readTimerResult } from '../../../runner/check-timers.ts';
 import { download } from '../file/download.ts';
+import type { Spool, Target } from '../file/spool.ts';
 import { findSnapshotFailure, type HostSnapshot, readHostSnapshot } from '../schedule/failure.ts';
 import template from './host-backups.sh';
 
@@ -94,15 +96,16 @@ export async function listOnHost(
   }
 }
 
-/** @returns false if the host does not have it @throws WizardError */
+/** @returns undefined if the host does not have it @throws WizardError */
 export async function downloadFromHost(
   transport: Transport,
   profile: Profile,
   name: string,
+  target: Target,
   signal: AbortSignal,
-): Promise<boolean> {
-  if (!(await mayHaveBackups(transport, profile, signal))) return false;
-  return download(name, async (options, getChecksum) => {
+): Promise<Spool | undefined> {
+  if (!(await mayHaveBackups(transport, profile, signal))) return undefined;
+  return download(target, async (options, getChecksum) => {
     if ((await runScript(transport, profile, name, { ...options, signal })) === undefined) return false;
     // A snapshot's name has the start of its SHA-256.
     if (getChecksum().startsWith(parseSnapshotName(name)?.checksum ?? '')) return true;

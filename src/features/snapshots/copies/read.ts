@@ -19,12 +19,15 @@ import { getSchedule } from '../../../profile/snapshots-schema.ts';
 import { type AccessOptions, buildConnectOptions, withTransports } from '../../../runner/connect-options.ts';
 import { ClusterState } from '../../../state/cluster.ts';
 import { download } from '../file/download.ts';
+import { getTemporaryTarget, type Spool } from '../file/spool.ts';
 import { resolveCopyPlace } from './place.ts';
 import { READ_COPIES, READ_COPIES_ON_HOST } from './scripts.ts';
 
 export interface CopyReadOptions extends AccessOptions {
   /** `--from`: where the copies are now, such as a disk that was carried to this computer. Default: the profile's destination. */
   from?: string;
+  /** For a backup that is a recovery kit. */
+  passphraseFile?: string;
 }
 
 type Connections = ReadonlyMap<string, Transport | WizardError>;
@@ -49,13 +52,9 @@ export async function listCopies(io: CommandIo, request: BackupRequest): Promise
   return names.filter((name) => parseSnapshotName(name) !== undefined).reverse();
 }
 
-/**
- * Saves the named copy in the current folder.
- * @throws WizardError
- */
-export async function downloadCopy(io: CommandIo, name: string, request: BackupRequest): Promise<void> {
-  await readCopies(io, request, name, (run) => download(name, (options) => run(options).then(() => true)));
-}
+/** @returns a temporary copy, which the caller discards @throws WizardError */
+export const downloadCopy = (io: CommandIo, name: string, request: BackupRequest): Promise<Spool | undefined> =>
+  readCopies(io, request, name, (run) => download(getTemporaryTarget(io), (options) => run(options).then(() => true)));
 
 /**
  * Runs read-copies.sh on this computer, or else on one host after another until it succeeds.

@@ -1,17 +1,14 @@
 /**
  * Lets `snapshot restore` take a data directory or `db` file that was copied from a member's disk, by converting it into a
- * snapshot in the current folder. A lone database only gets a checksum. With a write-ahead log, etcd on a host applies the log
+ * temporary snapshot. A lone database only gets a checksum. With a write-ahead log, etcd on a host applies the log
  * first.
  */
 
 import { createHash } from 'node:crypto';
-import { createWriteStream } from 'node:fs';
-import { rm, stat } from 'node:fs/promises';
-import { resolve } from 'node:path';
-import { pipeline } from 'node:stream/promises';
+import { stat } from 'node:fs/promises';
 import { asWizardError, WizardError } from '../../../base/errors.ts';
 import { t } from '../../../base/language.ts';
-import { streamTar } from '../../../engine/archive/write.ts';
+import { streamTar } from '../../../engine/archive/stream.ts';
 import { formatSnapshotName } from '../../../etcd/snapshot-file.ts';
 import type { CommandIo } from '../../../frontends/io.ts';
 import type { RunContext } from '../../../plan/interaction.ts';
@@ -21,9 +18,11 @@ import type { LoadedProfile } from '../../../profile/store.ts';
 import { type AccessOptions, buildConnectOptions, withTransports } from '../../../runner/connect-options.ts';
 import { convergeOverSsh } from '../../../runner/converge.ts';
 import { ClusterState } from '../../../state/cluster.ts';
-import { chooseCopyPath, publishCopy, type Taken } from '../file/copy.ts';
+import type { Taken } from '../file/copy.ts';
+import { readFileParts } from '../file/data-file.ts';
 import { assertOwnData } from '../file/own-data.ts';
-import { explainSnapshotError, inspectSnapshotFile, readFileContent, readFileParts } from '../file/read.ts';
+import { explainSnapshotError, inspectSnapshotFile, readFileContent } from '../file/read.ts';
+import { getTemporaryTarget, Spool } from '../file/spool.ts';
 import { formatRestoreCommand, type RestoreConsents } from '../restore/command-line.ts';
 import { watchCa } from '../restore/offer-new-ca.ts';
 import { type CopiedData, CopiedFileError, describeRestoreWithoutLog, readCopiedFile } from './copied-data.ts';
@@ -37,14 +36,14 @@ export interface Conversion {
   run: RunContext;
 }
 
-/** @returns the snapshot's path; undefined if the user declines to install etcd @throws WizardError */
-export async function convertCopiedData(data: CopiedData, conversion: Conversion): Promise<string | undefined> {
+/** @returns a snapshot, which the caller discards; undefined if the user declines to install etcd @throws WizardError */
+export async function convertCopiedData(data: CopiedData, conversion: Conversion): Promise<Spool | undefined> {
   const { io, loaded, reference, options, run } = conversion;
   const { profile } = loaded;
   const databaseContent = await readFileContent(data.database).catch((thrown: unknown) => {
     throw explainSnapshotError(data.database, thrown);
   });
-  // The check comes before the conversion: the snapshot is named after this cluster, and would be listed as one of its backups.
+  // The check comes before the conversion, which may install etcd on the hosts.
   if (!options.otherCluster)
     await assertOwnData(databaseContent, {
       profile,
@@ -52,46 +51,38 @@ export async function convertCopiedData(data: CopiedData, conversion: Conversion
       path: data.database,
       command: formatRestoreCommand(reference, data.path, options),
     });
-  // `folderOption` is what an error advises for choosing another folder. Here no flag does that, only cd.
-  const target = { folder: resolve(), folderOption: 'cd', expectedBytes: (await stat(data.database)).size };
+  const { size, mtime } = await stat(data.database);
   // `files` lists the data directory's files only if it has a write-ahead log.
   const hasNoLog = data.files.length === 0;
   const converted = hasNoLog
-    ? await addChecksum(data.database, await chooseCopyPath(target))
+    ? await addChecksum(data.database, await Spool.create(getTemporaryTarget(io), size))
     : await applyLog(data, conversion);
   if (converted === undefined) return undefined;
   const { copy, content } = converted;
-  const { mtime } = await stat(data.database);
-  const file = await publishCopy(
-    copy,
-    formatSnapshotName(profile.name, mtime, content.revision, copy.checksum),
-    target,
-  );
+  copy.spool.origin = data.path;
+  copy.spool.name = formatSnapshotName(profile.name, mtime, content.revision, copy.checksum);
   let lossNote = t`It has every write that this member had recorded as committed. The very last ones may be missing.`;
   if (hasNoLog)
     lossNote = t`This database has no log (member/wal) beside it, so writes that were only in the log are missing.`;
   if (converted.logProblem !== undefined) lossNote = describeLostLog(converted.logProblem).join(' ');
-  run.emit({ type: 'note', text: `${t`Saved the data as ${file}.`} ${lossNote}` });
-  return file;
+  run.emit({ type: 'note', text: `${t`Read the data in ${data.path}.`} ${lossNote}` });
+  return copy.spool;
 }
 
 /** A snapshot is a database followed by its SHA-256. */
-async function addChecksum(database: string, path: string): Promise<Taken> {
-  const ignoreProgress = () => undefined;
-  async function* read() {
-    const hash = createHash('sha256');
-    for await (const part of readFileParts(database, ignoreProgress)) {
-      hash.update(part);
-      yield part;
-    }
-    yield hash.digest();
-  }
+async function addChecksum(database: string, spool: Spool): Promise<Taken> {
+  spool.origin = database;
   try {
-    await pipeline(read, createWriteStream(path, { flags: 'wx', mode: 0o600 }));
-    const { bytes, checksum, ...content } = await inspectSnapshotFile(path);
-    return { copy: { path, bytes, checksum }, content, hashes: [] };
+    const hash = createHash('sha256');
+    for await (const part of readFileParts(database)) {
+      hash.update(part);
+      spool.write(part);
+    }
+    spool.write(hash.digest());
+    const { bytes, checksum, ...content } = await inspectSnapshotFile(spool);
+    return { copy: { spool, bytes, checksum }, content, hashes: [] };
   } catch (thrown) {
-    await rm(path, { force: true });
+    await spool.discard();
     throw explainSnapshotError(database, thrown);
   }
 }
@@ -114,11 +105,7 @@ async function applyLog(data: CopiedData, conversion: Conversion): Promise<Taken
         try {
           if (transport instanceof WizardError) throw transport;
           run.emit({ type: 'waiting', host, reason: t`reading a copy of the data` });
-          const disk = await openDisk(
-            { transport, profile, upload },
-            { folder: resolve(), folderOption: 'cd' },
-            run.signal,
-          );
+          const disk = await openDisk({ transport, profile, upload }, getTemporaryTarget(io), run.signal);
           return await disk.save();
         } catch (thrown) {
           if (thrown instanceof CopiedFileError) throw thrown;

@@ -12,7 +12,7 @@ import { explainFileError } from '../../../base/regular-file.ts';
 import { isDatabaseSize } from '../../../etcd/snapshot-file.ts';
 import type { Profile } from '../../../profile/schema.ts';
 import { getLayout } from '../../../runtimes/index.ts';
-import { readFileParts } from '../file/read.ts';
+import { readFileParts } from '../file/data-file.ts';
 
 interface CopiedFile {
   /** Its path within a data directory, such as `member/snap/db`. */

@@ -8,10 +8,10 @@ import { t } from '../../../base/language.ts';
 import type { Transport } from '../../../hosts/transport.ts';
 import type { Profile } from '../../../profile/schema.ts';
 import { getLayout } from '../../../runtimes/index.ts';
-import type { Target } from '../file/copy.ts';
+import type { Target } from '../file/spool.ts';
 import { explainUnread, NoDataError, NoSpaceError, type OpenDisk, openDisk } from './read-disk.ts';
 
-interface DiskSearch extends Omit<Target, 'expectedBytes'> {
+interface DiskSearch extends Target {
   profile: Profile;
   /** The cluster token since the last restore, if this computer knows it. */
   token: string | undefined;

@@ -4,8 +4,6 @@
  */
 
 import { createHash } from 'node:crypto';
-import { closeSync, fsyncSync, openSync, writeFileSync } from 'node:fs';
-import { appendFile, rm } from 'node:fs/promises';
 import { posix } from 'node:path';
 import { cleanLine } from '../../../base/clean.ts';
 import { asWizardError, WizardError } from '../../../base/errors.ts';
@@ -16,8 +14,9 @@ import type { Transport } from '../../../hosts/transport.ts';
 import type { Profile } from '../../../profile/schema.ts';
 import { getLayout } from '../../../runtimes/index.ts';
 import { createRootLogin, parseHash } from '../file/check.ts';
-import { chooseCopyPath, createWriteError, type Taken, type Target } from '../file/copy.ts';
+import type { Taken } from '../file/copy.ts';
 import { inspectSnapshotFile } from '../file/read.ts';
+import { Spool, type Target } from '../file/spool.ts';
 import READ_DISK from './read-disk.sh';
 
 /** Long enough to read gigabytes from a Raspberry Pi's SD card. */
@@ -93,17 +92,12 @@ function listDiskArguments(profile: Profile, { host: name, init }: Transport): [
  * Starts read-disk.sh, and returns once it has reported the revision of the data.
  * @throws WizardError `unsupported` with the reason why this disk cannot be used; `interrupted`
  */
-export async function openDisk(
-  source: DiskSource,
-  target: Omit<Target, 'expectedBytes'>,
-  signal: AbortSignal,
-): Promise<OpenDisk> {
+export async function openDisk(source: DiskSource, target: Target, signal: AbortSignal): Promise<OpenDisk> {
   const { transport, profile, upload } = source;
   // A certificate for etcd's user root that only the temporary etcd trusts, in case the data has authentication on.
   const rootCredentials = await createRootLogin();
-  const path = await chooseCopyPath({ ...target, expectedBytes: 0 });
+  const spool = await Spool.create(target);
   const hash = createHash('sha256');
-  let handle: number | undefined;
   // The script's input waits for the caller's decision, `save` or `close`.
   let setIsWanted: (isWanted: boolean) => void = () => undefined;
   const isWanted = new Promise<boolean>((resolve) => (setIsWanted = resolve));
@@ -129,26 +123,15 @@ export async function openDisk(
         if (status) setStatus(status);
       },
       onData(bytes) {
-        try {
-          // The file has all secrets of the cluster.
-          handle ??= openSync(path, 'wx', 0o600);
-          writeFileSync(handle, bytes);
-          hash.update(bytes);
-        } catch (cause) {
-          throw createWriteError({ ...target, expectedBytes: 0 }, cause);
-        }
+        spool.write(bytes);
+        hash.update(bytes);
       },
       privileged: !isLocal,
       timeoutMs: READ_MS,
       signal,
       label: t`read a copy of the data`,
     })
-    .finally(() => {
-      setIsWanted(false);
-      if (handle === undefined) return;
-      fsyncSync(handle);
-      closeSync(handle);
-    });
+    .finally(() => setIsWanted(false));
   // Waits for the script's end, and returns its standard error. `@! REASON` is its own error line.
   const finish = async (): Promise<string[]> => {
     const { code, stderr } = await scriptRun;
@@ -163,10 +146,15 @@ export async function openDisk(
   const close = async () => {
     setIsWanted(false);
     await scriptRun.catch(() => undefined);
-    await rm(path, { force: true });
+    await spool.discard();
   };
-  const status = await Promise.race([reportedStatus, finish().then(() => undefined)]);
-  if (status === undefined) throw new WizardError('unsupported', t`the check ended early`);
+  const failure = finish().then(() => {
+    throw new WizardError('unsupported', t`the check ended early`);
+  });
+  const status = await Promise.race([reportedStatus, failure]).catch(async (thrown: unknown) => {
+    await close();
+    throw thrown;
+  });
   return {
     ...status,
     host: transport.host,
@@ -177,11 +165,11 @@ export async function openDisk(
         const lines = await finish();
         const logProblem = findLogProblem(lines);
         // Without the log, the script sends a bare database. Its SHA-256 at the end makes it a snapshot.
-        if (logProblem !== undefined) await appendFile(path, hash.digest());
+        if (logProblem !== undefined) spool.write(hash.digest());
         // `@hash …` has a checksum of the keys, to compare restored members with. The parser expects no "@".
         const hashes = lines.flatMap((line) => parseHash(line.slice(1)));
-        const { bytes, checksum, ...content } = await inspectSnapshotFile(path);
-        return { copy: { path, bytes, checksum }, content, hashes, logProblem };
+        const { bytes, checksum, ...content } = await inspectSnapshotFile(spool);
+        return { copy: { spool, bytes, checksum }, content, hashes, logProblem };
       } catch (thrown) {
         await close();
         throw thrown;

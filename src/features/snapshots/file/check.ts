@@ -13,7 +13,7 @@ import type { Transport } from '../../../hosts/transport.ts';
 import { createCa } from '../../../pki/ca.ts';
 import { formatBytes } from '../../../terminal/units.ts';
 import CHECK_HOST_SNAPSHOT from './check-host-snapshot.sh';
-import { readFileParts } from './read.ts';
+import { type DataFile, readFileParts } from './data-file.ts';
 import { CHECK_SNAPSHOT } from './snapshot-check.ts';
 
 /** A machine on which the test restore may run: this computer, or a host. */
@@ -35,7 +35,7 @@ export interface Check {
 
 interface CheckOptions {
   /** The snapshot: a file on this computer, a file on the host, or a function that opens a stream of it. */
-  source: { path: string } | { hostPath: string } | { open(report: (sent: number) => void): AsyncIterable<Buffer> };
+  source: { file: DataFile } | { hostPath: string } | { open(report: (sent: number) => void): AsyncIterable<Buffer> };
   bytes: number;
   /** The etcd version of the member from which the snapshot was taken. */
   version: string;
@@ -151,7 +151,7 @@ export async function restoreAside(place: CheckPlace, options: CheckOptions): Pr
     async *input() {
       yield rootCredentials;
       if (isOnHost) return;
-      yield* 'path' in source ? readFileParts(source.path, onSent) : source.open(onSent);
+      yield* 'file' in source ? readFileParts(source.file, onSent) : source.open(onSent);
     },
     privileged,
     timeoutMs: CHECK_MS,

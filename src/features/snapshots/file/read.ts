@@ -1,8 +1,6 @@
 /** Reads a snapshot file on this computer: checks its size and checksum, and reads its revision and members. */
 
 import { createHash } from 'node:crypto';
-import { createReadStream } from 'node:fs';
-import { open, stat } from 'node:fs/promises';
 import { WizardError } from '../../../base/errors.ts';
 import { t } from '../../../base/language.ts';
 import { explainFileError } from '../../../base/regular-file.ts';
@@ -13,6 +11,7 @@ import {
   readSnapshotContent,
   type SnapshotContent,
 } from '../../../etcd/snapshot-file.ts';
+import { type DataFile, getOrigin, openData, readFileParts, statData } from './data-file.ts';
 
 export interface SnapshotFile extends SnapshotContent {
   bytes: number;
@@ -24,14 +23,15 @@ export interface SnapshotFile extends SnapshotContent {
  * Quick, because it does not verify the checksum.
  * @throws WizardError `bad-input` for a file that is cut off or is not a snapshot
  */
-export async function readSnapshotFile(path: string): Promise<Omit<SnapshotFile, 'checksum'>> {
+export async function readSnapshotFile(file: DataFile): Promise<Omit<SnapshotFile, 'checksum'>> {
+  const path = getOrigin(file);
   try {
-    const stats = await stat(path);
+    const stats = await statData(file);
     if (stats.isDirectory()) throw createError(path, t`It is a directory.`);
     if (!stats.isFile()) throw createError(path, t`It is not a regular file.`);
     const problem = findSizeProblem(stats.size);
     if (problem !== undefined) throw createError(path, problem);
-    return { ...(await readFileContent(path)), bytes: stats.size };
+    return { ...(await readFileContent(file)), bytes: stats.size };
   } catch (thrown) {
     throw explainSnapshotError(path, thrown);
   }
@@ -41,13 +41,14 @@ export async function readSnapshotFile(path: string): Promise<Omit<SnapshotFile,
  * Reads the whole file, to verify its checksum.
  * @throws WizardError `bad-input` for a file that is cut off, damaged or not a snapshot
  */
-export async function inspectSnapshotFile(path: string): Promise<SnapshotFile> {
-  const content = await readSnapshotFile(path);
+export async function inspectSnapshotFile(file: DataFile): Promise<SnapshotFile> {
+  const path = getOrigin(file);
+  const content = await readSnapshotFile(file);
   try {
     const hash = createHash('sha256');
     // A snapshot ends with the SHA-256 of all bytes before it. Any part may be the last, so its tail is held back from the hash.
     let tail = Buffer.alloc(0);
-    for await (const part of readFileParts(path, () => undefined)) {
+    for await (const part of readFileParts(file)) {
       const unhashed = Buffer.concat([tail, part]);
       hash.update(unhashed.subarray(0, -CHECKSUM_BYTES));
       tail = unhashed.subarray(-CHECKSUM_BYTES);
@@ -74,21 +75,11 @@ export function explainSnapshotError(path: string, thrown: unknown): WizardError
 }
 
 /** @throws BoltError */
-export async function readFileContent(path: string): Promise<SnapshotContent> {
-  const handle = await open(path, 'r');
+export async function readFileContent(file: DataFile): Promise<SnapshotContent> {
+  const { handle, close } = await openData(file);
   const read: ReadAt = async (position, length) => {
     const { buffer, bytesRead } = await handle.read({ buffer: Buffer.alloc(length), position });
     return buffer.subarray(0, bytesRead);
   };
-  return readSnapshotContent(read).finally(() => handle.close());
-}
-
-/** @param report gets the number of bytes that were consumed so far */
-export async function* readFileParts(path: string, report: (sent: number) => void): AsyncGenerator<Buffer, void> {
-  let sent = 0;
-  for await (const part of createReadStream(path, { highWaterMark: 1 << 18 }) as AsyncIterable<Buffer>) {
-    yield part;
-    sent += part.length;
-    report(sent);
-  }
+  return readSnapshotContent(read).finally(close);
 }

@@ -3,7 +3,6 @@
  * Without a quorum, it also reads the disks of members that do not answer.
  */
 
-import { rm } from 'node:fs/promises';
 import { posix } from 'node:path';
 import { WizardError } from '../../../base/errors.ts';
 import { formatList } from '../../../base/format.ts';
@@ -26,10 +25,12 @@ import { getLayout } from '../../../runtimes/index.ts';
 import { formatBytes } from '../../../terminal/units.ts';
 import { openFurthestDisk, type UnreadDisk } from '../disk/furthest.ts';
 import { type Check, type CheckPlace, checkSnapshot, readHash } from './check.ts';
-import { copySnapshot, publishCopy, type Taken } from './copy.ts';
+import { copySnapshot, type Taken } from './copy.ts';
+import type { DataFile } from './data-file.ts';
 import { readFileContent } from './read.ts';
+import type { Target } from './spool.ts';
 
-export interface SaveOptions {
+export interface SaveOptions extends Target {
   profile: Profile;
   /** As the user typed it. */
   profileName: string;
@@ -40,15 +41,15 @@ export interface SaveOptions {
   /** The cluster token since the last restore, if this computer knows it. */
   token?: string | undefined;
   transports: ReadonlyMap<string, Transport>;
-  folder: string;
-  /** The option that names another folder, for messages. */
-  folderOption: string | undefined;
   emit: Emit;
   signal: AbortSignal;
 }
 
 export interface SavedSnapshot extends Pick<Taken, 'logProblem'> {
+  /** The path; of a temporary snapshot, only the name. */
   file: string;
+  /** The path, or the spool of a temporary snapshot, which the caller discards. */
+  data: DataFile;
   bytes: number;
   checksum: string;
   revision: number;
@@ -73,7 +74,7 @@ const SEND_SHARE = 0.3;
 
 /** @throws WizardError */
 export async function saveSnapshot(options: SaveOptions): Promise<SavedSnapshot> {
-  const { profile, credentials, plain, transports, folder, folderOption, emit, signal } = options;
+  const { profile, credentials, plain, transports, isTemporary, emit, signal } = options;
   // Without a client certificate, no member is asked, and only the disks are read.
   const target = credentials && { members: listMembers(profile), credentials, plain, transports };
   const { members } = target ? await sampleCluster(target) : { members: [] };
@@ -85,11 +86,10 @@ export async function saveSnapshot(options: SaveOptions): Promise<SavedSnapshot>
     members,
     report,
   );
-  const destination = { folder, folderOption, expectedBytes: taken.copy.bytes };
   const { copy, content, hashes, logProblem } = taken;
   try {
     const check = await checkSnapshot(listTestMachines(options, members, name), {
-      source: { path: copy.path },
+      source: { file: copy.spool },
       bytes: copy.bytes,
       version,
       revision: content.revision,
@@ -105,13 +105,15 @@ export async function saveSnapshot(options: SaveOptions): Promise<SavedSnapshot>
     // An array holds the reasons why no machine could run the test. The snapshot is then kept unverified.
     if (!Array.isArray(check) && check.result === 'different') throw createDifferenceError(options, name);
     const fileName = formatSnapshotName(profile.name, at, content.revision, copy.checksum);
-    const file = await publishCopy(copy, fileName, destination);
+    const file = isTemporary ? fileName : await copy.spool.publish(fileName);
+    copy.spool.origin = file;
+    const data = isTemporary ? copy.spool : file;
     const { bytes, checksum } = copy;
     const { revision, members: snapshotMembers } = content;
     const source = { member: name, hasQuorum, isFromDisk, logProblem, unread };
-    return { file, bytes, checksum, revision, at, members: snapshotMembers, ...source, check };
+    return { file, data, bytes, checksum, revision, at, members: snapshotMembers, ...source, check };
   } catch (thrown) {
-    await rm(copy.path, { force: true });
+    await copy.spool.discard();
     throw thrown;
   }
 }
@@ -163,7 +165,7 @@ async function takeFromBest(
     return { ...best, unread: unread.filter(({ problem }) => problem !== 'no-data').map(({ reason }) => reason) };
   } finally {
     // The member's snapshot is deleted if a disk had newer data, or if the run was interrupted.
-    if (fromMember && (best !== fromMember || options.signal.aborted)) await rm(fromMember.copy.path, { force: true });
+    if (fromMember && (best !== fromMember || options.signal.aborted)) await fromMember.copy.spool.discard();
   }
 }
 
@@ -173,7 +175,7 @@ async function takeFromMember(
   source: MemberHealth,
   report: ReturnType<typeof createReporter>,
 ): Promise<Taken & Source> {
-  const { folder, folderOption, signal } = options;
+  const { folder, folderOption, isTemporary, signal } = options;
   const { name, sample } = source;
   const taken = await withLinks({ ...target, members: [{ name, clientUrl: source.url }] }, async ([link]) => {
     if (link === undefined) throw new WizardError('bug', t`${name} is not connected.`);
@@ -182,6 +184,7 @@ async function takeFromMember(
     return copyWithHashes(link.client, {
       folder,
       folderOption,
+      isTemporary,
       expectedBytes: sample.dbBytes ?? 0,
       signal,
       onProgress: (received, share) => report(name, t`${formatBytes(received)} of data received`, share * COPY_SHARE),
@@ -196,12 +199,12 @@ async function copyWithHashes(client: EndpointClient, options: Parameters<typeof
   const hashes = await readHash(client);
   const copy = await copySnapshot(client, options);
   try {
-    const content = await readFileContent(copy.path);
+    const content = await readFileContent(copy.spool);
     // A compaction meanwhile changes the checksums of all revisions.
     const isComparable = hashes.some(({ compacted }) => compacted === content.compacted);
     return { copy, content, hashes: isComparable ? hashes : await readHash(client, content.revision) };
   } catch (thrown) {
-    await rm(copy.path, { force: true });
+    await copy.spool.discard();
     throw thrown;
   }
 }

@@ -5,10 +5,10 @@ import { requireMemberAccess } from '../../../engine/verify/run.ts';
 import type { Transport } from '../../../hosts/transport.ts';
 import { readMemberAccess } from '../../../state/cluster.ts';
 import { getToken, isOfOtherCluster } from './own-data.ts';
-import { type SavedSnapshot, type SaveOptions, saveSnapshot } from './save.ts';
+import { type SavedSnapshot, saveSnapshot } from './save.ts';
+import type { Target } from './spool.ts';
 
-type SnapshotRun = Pick<ConvergeOptions, 'profile' | 'profileName' | 'state' | 'emit' | 'signal'>;
-type Destination = Pick<SaveOptions, 'folder' | 'folderOption'>;
+export type SnapshotRun = Pick<ConvergeOptions, 'profile' | 'profileName' | 'state' | 'emit' | 'signal'>;
 
 /**
  * Saves a snapshot into a folder, records its member IDs, and reports the file.
@@ -17,10 +17,11 @@ type Destination = Pick<SaveOptions, 'folder' | 'folderOption'>;
 export async function takeSnapshot(
   run: SnapshotRun,
   transports: ReadonlyMap<string, Transport>,
-  destination: Destination,
+  destination: Target,
 ): Promise<SavedSnapshot> {
   const saved = await captureSnapshot(run, transports, destination);
-  await recordSnapshot(run, saved);
+  await recordMembers(run, saved);
+  reportSnapshot(run, saved);
   return saved;
 }
 
@@ -28,7 +29,7 @@ export async function takeSnapshot(
 export async function captureSnapshot(
   run: SnapshotRun,
   transports: ReadonlyMap<string, Transport>,
-  destination: Destination,
+  destination: Target,
 ): Promise<SavedSnapshot> {
   const { profile, state } = run;
   // `plain`: the members serve clients without TLS.
@@ -40,14 +41,14 @@ export async function captureSnapshot(
   return saveSnapshot({ ...run, credentials, plain, token: getToken(profile, known), ...destination, transports });
 }
 
-/** Records the snapshot's member IDs as this cluster's, and emits the `snapshot` event. */
-export async function recordSnapshot(
-  { profile, state, emit }: Pick<SnapshotRun, 'profile' | 'state' | 'emit'>,
-  saved: SavedSnapshot,
-): Promise<void> {
+/** Records the snapshot's member IDs as this cluster's. */
+export async function recordMembers({ profile, state }: SnapshotRun, saved: SavedSnapshot): Promise<void> {
   // Without a quorum, the data may be another cluster's. Once recorded, its IDs would pass as this cluster's.
   if (saved.hasQuorum || !isOfOtherCluster(saved, profile, await state.read()))
     await state.saveMemberIds(saved.members.map(({ id }) => id));
+}
+
+export function reportSnapshot({ profile, emit }: SnapshotRun, saved: SavedSnapshot): void {
   emit({
     type: 'snapshot',
     file: saved.file,

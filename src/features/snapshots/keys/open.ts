@@ -2,8 +2,10 @@
  * Opens a file to read keys from: an etcd snapshot, or the JSON file in which `restore-keys` has saved the values that it
  * overwrote.
  */
+
 import { open, stat } from 'node:fs/promises';
 import { unlessAborted } from '../../../base/parallel.ts';
+import type { DataFile } from '../file/data-file.ts';
 import { explainSnapshotError, inspectSnapshotFile, readSnapshotFile } from '../file/read.ts';
 import { readReplacedValues } from './replaced-values.ts';
 import { type KeySource, SnapshotKeys } from './snapshot-keys.ts';
@@ -21,13 +23,13 @@ interface OpenOptions {
  * @throws WizardError `bad-input` for any other file; the signal's reason
  */
 export async function openKeys(
-  path: string,
+  file: DataFile,
   { prefix = '', isVerified = false, signal }: OpenOptions,
 ): Promise<{ source: KeySource; revision?: number }> {
-  if (await isJsonFile(path)) return { source: await readReplacedValues(path, prefix) };
+  if (typeof file === 'string' && (await isJsonFile(file))) return { source: await readReplacedValues(file, prefix) };
   const readSnapshot = isVerified ? inspectSnapshotFile : readSnapshotFile;
-  const { revision } = await unlessAborted(readSnapshot(path), signal);
-  return { source: await SnapshotKeys.open(path, prefix, signal), revision };
+  const { revision } = await unlessAborted(readSnapshot(file), signal);
+  return { source: await SnapshotKeys.open(file, prefix, signal), revision };
 }
 
 async function isJsonFile(path: string): Promise<boolean> {

@@ -1,5 +1,5 @@
 /** The command `snapshot restore-keys`, and the same for the app: opens the snapshot and the cluster for restore.ts. */
-import { basename, join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { cleanLine } from '../../../base/clean.ts';
 import { EXIT, WizardError } from '../../../base/errors.ts';
 import { t } from '../../../base/language.ts';
@@ -14,9 +14,9 @@ import { openProfile } from '../../../profile/store.ts';
 import { loadSecretFiles } from '../../../runner/converge.ts';
 import { withSavedTarget } from '../../../runner/saved-target.ts';
 import { ClusterState } from '../../../state/cluster.ts';
-import { expandHome } from '../../../state/paths.ts';
 import { fetchBackup } from '../backups/fetch.ts';
 import type { CopyReadOptions } from '../copies/read.ts';
+import { type DataFile, getFileName, getOrigin, releaseData } from '../file/data-file.ts';
 import { askCluster } from './ask-cluster.ts';
 import type { Choice } from './chosen.ts';
 import { openKeys } from './open.ts';
@@ -57,7 +57,7 @@ export async function runRestoreKeys(
     questions: await createInteraction(io),
   });
   // Reading gigabytes takes a while.
-  if (!io.flags.json) io.err(t`Checking ${cleanLine(basename(file))}`);
+  if (!io.flags.json) io.err(t`Checking ${cleanLine(getFileName(file))}`);
   return withKeys(io, reference, file, options, async (request) => {
     if (options.dryRun) {
       const print = createEventPrinter(io);
@@ -70,14 +70,14 @@ export async function runRestoreKeys(
     }
     await runWithFrontend(io, request.cluster, (run) => restoreTracked(io, request, run));
     return EXIT.ok;
-  });
+  }).finally(() => releaseData(file));
 }
 
-/** Runs `restore-keys` for the app, with a file that is on this computer. @throws WizardError */
+/** Runs `restore-keys` for the app. @throws WizardError */
 export const restoreKeysSaved = (
   io: CommandIo,
   name: string,
-  file: string,
+  file: DataFile,
   options: RestoreKeysOptions,
   run: RunContext,
 ): Promise<RunEnd> => withKeys(io, name, file, options, (request) => restoreTracked(io, request, run));
@@ -94,32 +94,34 @@ const restoreTracked = (io: CommandIo, request: KeysRequest, run: RunContext): P
 async function withKeys<T>(
   io: CommandIo,
   reference: string,
-  file: string,
+  file: DataFile,
   options: RestoreKeysOptions,
   work: (request: KeysRequest) => Promise<T>,
 ): Promise<T> {
   const { profile } = await openProfile(io, reference);
-  const path = resolve(expandHome(file, io.environment.HOME || undefined));
+  const path = getOrigin(file);
+  const fromFlags = options.from === undefined ? [] : ['--from', options.from];
   const choice: Choice = {
     keys: options.key.map(parseKey),
     prefixes: options.prefix.map(parseKey),
     onlyDeleted: options.deleted ?? false,
     withoutLease: options.withoutLease ?? false,
   };
-  const { source } = await openKeys(path, { isVerified: true, signal: io.signal });
+  const { source } = await openKeys(file, { isVerified: true, signal: io.signal });
   const time = new Date().toISOString().replace(/[-:]|\.\d+/g, '');
   // The values that the run overwrites are saved here, so that it can be undone.
   const replacedFile = join(new ClusterState(io.paths.state, profile.name).folder, 'replaced-keys', `${time}.json`);
   const formatCommand = (from: string, ...flags: string[]) =>
     quoteAll(['etcd-wizard', 'snapshot', 'restore-keys', reference, from, ...flags]);
   const commands = {
-    show: quoteAll(['etcd-wizard', 'snapshot', 'show', path]),
+    show: quoteAll(['etcd-wizard', 'snapshot', 'show', path, ...fromFlags]),
     again: formatCommand(
       path,
       ...options.key.flatMap((key) => ['--key', key]),
       ...options.prefix.flatMap((prefix) => ['--prefix', prefix]),
       ...(options.deleted ? ['--deleted'] : []),
       ...(options.withoutLease ? ['--without-lease'] : []),
+      ...fromFlags,
     ),
     undo: formatCommand(replacedFile, '--prefix', ''),
   };

@@ -1,11 +1,11 @@
 /** The keys of a snapshot as they were when it was taken. Only their names are held in memory; values stay in the file. */
 import { readSync } from 'node:fs';
-import { type FileHandle, open } from 'node:fs/promises';
 import { WizardError } from '../../../base/errors.ts';
 import { t } from '../../../base/language.ts';
 import { BoltError, BoltFile, type ReadAt } from '../../../etcd/bolt.ts';
 import type { KeyTable, StoredKey } from '../../../etcd/key-folder.ts';
 import { Message } from '../../../etcd/protobuf.ts';
+import { type DataFile, getOrigin, type OpenData, openData } from '../file/data-file.ts';
 import { explainSnapshotError } from '../file/read.ts';
 
 export interface StoredValue {
@@ -38,12 +38,12 @@ const REVISION_BYTES = 17;
 export class SnapshotKeys implements KeySource {
   readonly table: KeyTable;
   readonly #path: string;
-  readonly #handle: FileHandle;
+  readonly #data: OpenData;
   readonly #file: BoltFile;
 
-  private constructor(path: string, handle: FileHandle, file: BoltFile, table: KeyTable) {
+  private constructor(path: string, data: OpenData, file: BoltFile, table: KeyTable) {
     this.#path = path;
-    this.#handle = handle;
+    this.#data = data;
     this.#file = file;
     this.table = table;
   }
@@ -54,20 +54,21 @@ export class SnapshotKeys implements KeySource {
    * @param onName gets the position of a key's name in the file, for each of its revisions
    * @throws WizardError `bad-input` for a damaged file; the signal's reason
    */
-  static async open(path: string, wanted: KeyFilter, signal: AbortSignal, onName?: OnName): Promise<SnapshotKeys> {
-    const handle = await open(path, 'r').catch((thrown: unknown) => {
+  static async open(source: DataFile, wanted: KeyFilter, signal: AbortSignal, onName?: OnName): Promise<SnapshotKeys> {
+    const path = getOrigin(source);
+    const data = await openData(source).catch((thrown: unknown) => {
       throw explainSnapshotError(path, thrown);
     });
     try {
       const read: ReadAt = async (position, length) => {
         signal.throwIfAborted();
-        const { buffer, bytesRead } = await handle.read({ buffer: Buffer.allocUnsafe(length), position });
+        const { buffer, bytesRead } = await data.handle.read({ buffer: Buffer.allocUnsafe(length), position });
         return buffer.subarray(0, bytesRead);
       };
       const file = await BoltFile.open(read);
-      return new SnapshotKeys(path, handle, file, await readTable(file, wanted, onName));
+      return new SnapshotKeys(path, data, file, await readTable(file, wanted, onName));
     } catch (thrown) {
-      await handle.close();
+      await data.close();
       throw signal.aborted ? thrown : explainSnapshotError(path, thrown);
     }
   }
@@ -89,7 +90,7 @@ export class SnapshotKeys implements KeySource {
    */
   #readAt(position: number, length: number): Buffer {
     const buffer = Buffer.allocUnsafe(length);
-    if (readSync(this.#handle.fd, buffer, { position }) < length)
+    if (readSync(this.#data.handle.fd, buffer, { position }) < length)
       throw new BoltError(t`It contains an unreadable entry.`);
     return buffer;
   }
@@ -106,7 +107,7 @@ export class SnapshotKeys implements KeySource {
   }
 
   close(): Promise<void> {
-    return this.#handle.close();
+    return this.#data.close();
   }
 }
 

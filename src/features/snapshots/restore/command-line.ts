@@ -4,6 +4,7 @@ import { formatOwnCommand } from '../../../base/retry.ts';
 export interface RestoreConsents {
   /** The cluster's name, which confirms that the data of a working cluster is replaced. */
   over?: string;
+  from?: string;
   otherCluster?: boolean;
   skipRevocations?: boolean;
   newCa?: boolean;
@@ -13,9 +14,10 @@ export interface RestoreConsents {
 export const formatRestoreCommand = (
   reference: string,
   path: string,
-  { over, otherCluster, skipRevocations, newCa, takeOver }: RestoreConsents,
+  { over, from, otherCluster, skipRevocations, newCa, takeOver }: RestoreConsents,
 ): string =>
   formatOwnCommand(['snapshot', 'restore', reference, path], {
+    '--from': from,
     '--over': over,
     '--other-cluster': otherCluster,
     '--skip-revocations': skipRevocations,

@@ -17,6 +17,7 @@ import type { Difference } from '../../../profile/differences.ts';
 import { isAddress, isDataFolder, ownFields } from '../../../profile/owned-fields.ts';
 import { getLayout } from '../../../runtimes/index.ts';
 import { forgetHighestRevision } from '../../../state/highest-revision.ts';
+import { forgetImportedKey } from '../../../state/kits.ts';
 import { recordLostHosts } from '../../../state/lost-hosts.ts';
 import { formatBytes } from '../../../terminal/units.ts';
 import type { ProgramKeys } from '../../handoff/connect/program.ts';
@@ -104,6 +105,7 @@ async function commit(
 ): Promise<void> {
   await state.saveResolved(resolved);
   await forgetHighestRevision(state);
+  await forgetImportedKey(state);
   // Other snapshots of these members now count as this cluster's, too.
   await state.saveMemberIds(restore.memberIds);
   await recordLostHosts(state, restore.leftOut ?? []);

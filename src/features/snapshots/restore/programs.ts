@@ -12,12 +12,13 @@ import { t } from '../../../base/language.ts';
 import { CHECKSUM_BYTES } from '../../../etcd/snapshot-file.ts';
 import { type Findings, note } from '../../../plan/finding.ts';
 import type { ProgramKeys } from '../../handoff/connect/program.ts';
-import { readFileParts, type SnapshotFile } from '../file/read.ts';
+import { type DataFile, readFileParts } from '../file/data-file.ts';
+import type { SnapshotFile } from '../file/read.ts';
 import { isProgramKey, PROGRAM_DATA, readProgramKeys } from '../keys/program-keys.ts';
 import { SnapshotKeys } from '../keys/snapshot-keys.ts';
 
 export interface Upload {
-  path: string;
+  data: DataFile;
   bytes: number;
   /** Positions of the slashes to replace, in ascending order. */
   renames?: readonly number[];
@@ -32,12 +33,12 @@ interface PreparedSnapshot extends Pick<Upload, 'renames'> {
 
 /** @throws WizardError `bad-input`; the signal's reason */
 export async function prepareSnapshot(
-  file: Pick<SnapshotFile, 'bytes' | 'checksum'> & { path: string },
+  file: Pick<SnapshotFile, 'bytes' | 'checksum'> & { data: DataFile },
   signal: AbortSignal,
 ): Promise<PreparedSnapshot> {
   const slashPositions = new Map<string, number[]>();
   // A key's name occurs in the file once for each of its revisions.
-  const source = await SnapshotKeys.open(file.path, isProgramKey, signal, (name, position) => {
+  const source = await SnapshotKeys.open(file.data, isProgramKey, signal, (name, position) => {
     const positions = slashPositions.get(name) ?? [];
     positions.push(position + name.lastIndexOf('/'));
     slashPositions.set(name, positions);
@@ -71,14 +72,14 @@ async function computeChecksum(upload: Upload, signal: AbortSignal): Promise<str
 
 /** Streams the snapshot with its stale keys renamed, and with a new checksum at its end. The file itself is not changed. */
 export async function* readUpload(
-  { path, bytes, renames = [] }: Upload,
+  { data, bytes, renames = [] }: Upload,
   report: (sent: number) => void,
 ): AsyncGenerator<Buffer, void> {
-  if (renames.length === 0) return yield* readFileParts(path, report);
+  if (renames.length === 0) return yield* readFileParts(data, report);
   const hash = createHash('sha256');
   let start = 0;
   let nextRename = 0;
-  for await (const chunk of readFileParts(path, report)) {
+  for await (const chunk of readFileParts(data, report)) {
     // The old checksum at the end of the file is cut off.
     const part = chunk.subarray(0, bytes - CHECKSUM_BYTES - start);
     const end = start + part.length;

@@ -9,6 +9,7 @@ import type { ControllerState, RevokedCertificate } from '../../../plan/controll
 import { identifyAuthority, REVOKED_KEY } from '../../../plan/revocation.ts';
 import { inspectChain } from '../../../plan/view.ts';
 import { parseRevokedKey } from '../../../state/revoked-key.ts';
+import type { DataFile } from '../file/data-file.ts';
 import { SnapshotKeys } from '../keys/snapshot-keys.ts';
 import type { SnapshotRevocations } from './check-revocations.ts';
 
@@ -21,11 +22,11 @@ const MAX_REVOKED = 1000;
  * @throws WizardError `bad-input`
  */
 export async function readRevocations(
-  path: string,
+  file: DataFile,
   known: ControllerState,
   signal: AbortSignal,
 ): Promise<SnapshotRevocations> {
-  const { entries, invalid } = parseRevokedKey(await readValue(path, signal));
+  const { entries, invalid } = parseRevokedKey(await readValue(file, signal));
   const recordedSerials = new Set(known.resolved?.revoked?.map(({ serial }) => serial));
   const newEntries = entries.filter(({ serial }) => !recordedSerials.has(serial));
   const usableEntries = uniqueBy(keepClients(newEntries, known), ({ serial }) => serial);
@@ -33,8 +34,8 @@ export async function readRevocations(
   return { added, ignored: invalid + newEntries.length - added.length };
 }
 
-async function readValue(path: string, signal: AbortSignal): Promise<string | undefined> {
-  const keys = await SnapshotKeys.open(path, REVOKED_KEY, signal);
+async function readValue(file: DataFile, signal: AbortSignal): Promise<string | undefined> {
+  const keys = await SnapshotKeys.open(file, REVOKED_KEY, signal);
   try {
     return keys.table.has(REVOKED_KEY) ? (await keys.read(REVOKED_KEY)).value.toString() : undefined;
   } finally {

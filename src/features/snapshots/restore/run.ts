@@ -4,7 +4,7 @@
  */
 
 import { randomBytes } from 'node:crypto';
-import { basename, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { cleanLine } from '../../../base/clean.ts';
 import { EXIT, WizardError } from '../../../base/errors.ts';
 import { t } from '../../../base/language.ts';
@@ -15,7 +15,7 @@ import { formatMemberId } from '../../../etcd/members.ts';
 import { formatMoment, parseSnapshotName, type SnapshotContent } from '../../../etcd/snapshot-file.ts';
 import type { CommandIo } from '../../../frontends/io.ts';
 import { createInteraction, runWithFrontend } from '../../../frontends/run.ts';
-import { DECLINED } from '../../../frontends/run-types.ts';
+import { DECLINED, type RunEnd } from '../../../frontends/run-types.ts';
 import { stripBrackets } from '../../../pki/hostname.ts';
 import type { RestoreRecord } from '../../../plan/controller-state.ts';
 import { toRestorePoint } from '../../../plan/data-losses.ts';
@@ -25,15 +25,17 @@ import type { Profile } from '../../../profile/schema.ts';
 import { type LoadedProfile, openProfile } from '../../../profile/store.ts';
 import { canAsk } from '../../../runner/confirm.ts';
 import { loadSecretFiles } from '../../../runner/converge.ts';
-import { type OperationRequest, planRequest, runRequest } from '../../../runner/run.ts';
+import { type OperationRequest, planRequest, runRequest, startRequest } from '../../../runner/run.ts';
 import { ClusterState } from '../../../state/cluster.ts';
 import { readHighestRevision } from '../../../state/highest-revision.ts';
+import { isKit } from '../../../state/kits.ts';
 import type { LostHost } from '../../../state/lost-hosts.ts';
 import { expandHome } from '../../../state/paths.ts';
 import { fetchBackup } from '../backups/fetch.ts';
 import type { CopyReadOptions } from '../copies/read.ts';
 import { convertCopiedData } from '../disk/convert.ts';
 import { findCopiedData } from '../disk/copied-data.ts';
+import { type DataFile, getFileName, getOrigin, releaseData, withData } from '../file/data-file.ts';
 import { askCluster, assertOwnData } from '../file/own-data.ts';
 import { inspectSnapshotFile, readSnapshotFile } from '../file/read.ts';
 import { formatRestoreCommand, type RestoreConsents } from './command-line.ts';
@@ -79,22 +81,41 @@ export async function restoreFromFile(
     questions: await createInteraction(io),
   });
   // The path may be a copy of a member's data directory, which is converted into a snapshot first.
-  const copiedData = await findCopiedData(resolvePath(io, file), profile);
+  const copiedData = typeof file === 'string' ? await findCopiedData(file, profile) : undefined;
   if (copiedData !== undefined) {
     const { outcome } = await runWithFrontend(io, profile.name, async (run) => {
       const converted = await convertCopiedData(copiedData, { io, loaded, reference, options, run });
       if (converted === undefined) return DECLINED;
       file = converted;
-      return { outcome: 'saved', summary: [t`Snapshot saved.`] };
+      return { outcome: 'saved', summary: [t`The data is ready to restore.`] };
     });
     if (outcome === 'declined') return EXIT.ok;
   }
-  // Reading gigabytes takes a while.
-  if (!io.flags.json) io.err(t`Checking ${cleanLine(basename(file))}`);
-  const request = await buildRequest(io, loaded, reference, { ...options, file });
-  if (!options.dryRun) return runRequest(io, request, options);
-  const run = { interaction: await createInteraction(io), emit: () => undefined, signal: io.signal };
-  return planRequest(io, (await withChosenCa(request, { io, options, run })) ?? request, options);
+  return withData(file, async () => {
+    // Reading gigabytes takes a while.
+    if (!io.flags.json) io.err(t`Checking ${cleanLine(getFileName(file))}`);
+    const request = await buildRequest(io, loaded, reference, { ...options, file });
+    if (!options.dryRun) return runRequest(io, request, options);
+    const run = { interaction: await createInteraction(io), emit: () => undefined, signal: io.signal };
+    return planRequest(io, (await withChosenCa(request, { io, options, run })) ?? request, options);
+  });
+}
+
+/** @param given a snapshot, or the path of a copied data directory @throws WizardError */
+export async function restoreInApp(io: CommandIo, name: string, given: DataFile, run: RunContext): Promise<RunEnd> {
+  const loaded = await openProfile(io, name);
+  const copiedData = typeof given === 'string' && (await findCopiedData(given, loaded.profile));
+  const file = copiedData
+    ? await convertCopiedData(copiedData, { io, loaded, reference: name, options: {}, run })
+    : given;
+  // The user may decline to install etcd, which a conversion needs.
+  if (file === undefined) return DECLINED;
+  try {
+    run.emit({ type: 'note', text: t`Snapshot: ${getFileName(file)}` });
+    return await startRequest(io, await buildRequest(io, loaded, name, { file, asks: true }), {}, run);
+  } finally {
+    await releaseData(file);
+  }
 }
 
 /**
@@ -105,7 +126,7 @@ export async function buildRequest(
   io: CommandIo,
   loaded: LoadedProfile,
   reference: string,
-  options: RestoreOptions & { file: string; asks?: boolean },
+  options: RestoreOptions & { file: DataFile; asks?: boolean },
 ): Promise<OperationRequest & RestoreRun> {
   const { takeOver = [], asks: asksForName = canAsk(io) } = options;
   const { name } = loaded.profile;
@@ -137,7 +158,7 @@ export async function prepareRestore(
   io: CommandIo,
   loaded: LoadedProfile,
   reference: string,
-  options: RestoreOptions & { file: string },
+  options: RestoreOptions & { file: DataFile },
 ): Promise<RestoreRequest> {
   // `--over` confirms the restore by naming the cluster.
   const { file, over } = options;
@@ -150,8 +171,8 @@ export async function prepareRestore(
       next: [t`Remove the "token" line under etcd from the file, then run the same command again.`],
     });
   const checkedFile = await openSnapshot(io, loaded, reference, file, options, inspectSnapshotFile);
-  const { path, command, snapshot, state, known } = checkedFile;
-  const prepared = await prepareSnapshot({ ...snapshot, path }, io.signal);
+  const { command, snapshot, state, known } = checkedFile;
+  const prepared = await prepareSnapshot({ ...snapshot, data: file }, io.signal);
   // `known.restore` is this computer's note of an unfinished restore. If etcd-wizard 1.1.0 wrote it and the preparation renames
   // keys, the checksums differ. The restore then starts over, which is safe.
   const begun = known.restore?.checksum === prepared.checksum ? known.restore : undefined;
@@ -160,10 +181,10 @@ export async function prepareRestore(
   const point = toRestorePoint(snapshot);
   const highest = await readHighestRevision(state);
   const revisions = { snapshot: snapshot.revision, known: [point.revision, live?.revision, highest?.revision] };
-  const takenAt = parseSnapshotName(basename(path))?.at.getTime();
+  const takenAt = parseSnapshotName(getFileName(file))?.at.getTime();
   return {
-    file: basename(path),
-    path,
+    file: getFileName(file),
+    data: file,
     bytes: snapshot.bytes,
     memberIds: snapshot.members.map(({ id }) => id),
     ...prepared,
@@ -174,7 +195,7 @@ export async function prepareRestore(
     ...(takenAt !== undefined && { at: takenAt }),
     token: interrupted?.token ?? createToken(profile),
     begunAt: interrupted?.begunAt ?? Date.now(),
-    ...(!options.skipRevocations && { revocations: await readRevocations(path, known, io.signal) }),
+    ...(!options.skipRevocations && { revocations: await readRevocations(file, known, io.signal) }),
     ...(snapshot.limitsClients && { limitsClients: true }),
     // `exchanges`: an interrupted restore, of any snapshot, has begun to swap the data, and may have moved it aside.
     ...(known.restore?.exchanges && { exchanges: true }),
@@ -194,43 +215,27 @@ export const createToken = ({ name }: Profile): string => `${name}-${randomBytes
 /** The quick checks that the app runs before it starts a restore. @throws WizardError as a restore does */
 export async function checkSnapshot(io: CommandIo, name: string, file: string): Promise<void> {
   const loaded = await openProfile(io, name);
-  if (await findCopiedData(resolvePath(io, file), loaded.profile)) return;
-  await openSnapshot(io, loaded, name, file, {}, readSnapshotFile);
+  const path = resolve(expandHome(file, io.environment.HOME || undefined));
+  // A kit is checked once the run has its passphrase.
+  if ((await isKit(path)) || (await findCopiedData(path, loaded.profile))) return;
+  await openSnapshot(io, loaded, name, path, {}, readSnapshotFile);
 }
-
-/**
- * For the app: converts a copied data directory into a snapshot. Any other path is returned as it is.
- * @returns undefined if the user declines to install etcd
- */
-export async function toSnapshot(
-  io: CommandIo,
-  name: string,
-  file: string,
-  run: RunContext,
-): Promise<string | undefined> {
-  const loaded = await openProfile(io, name);
-  const data = await findCopiedData(resolvePath(io, file), loaded.profile);
-  return data ? convertCopiedData(data, { io, loaded, reference: name, options: {}, run }) : file;
-}
-
-const resolvePath = ({ environment }: CommandIo, file: string): string =>
-  resolve(expandHome(file, environment.HOME || undefined));
 
 /** @throws WizardError `bad-input` for a file that is no snapshot, or one of another cluster */
 async function openSnapshot<File extends SnapshotContent>(
   io: CommandIo,
   { profile }: LoadedProfile,
   reference: string,
-  file: string,
+  file: DataFile,
   options: RestoreOptions,
-  read: (path: string) => Promise<File>,
+  read: (file: DataFile) => Promise<File>,
 ) {
-  const path = resolvePath(io, file);
-  const snapshot = await read(path);
+  const path = getOrigin(file);
+  const snapshot = await read(file);
   const state = new ClusterState(io.paths.state, profile.name);
   const command = formatRestoreCommand(reference, path, options);
   if (!options.otherCluster) await assertOwnData(snapshot, { profile, state, path, command });
-  return { path, snapshot, state, known: await state.read(), command };
+  return { snapshot, state, known: await state.read(), command };
 }
 
 interface LiveCluster {

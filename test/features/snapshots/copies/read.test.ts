@@ -1,5 +1,5 @@
 /** A restore from a copy that is elsewhere, and is brought here through a host first. */
-import { readdir, readFile, stat, writeFile } from 'node:fs/promises';
+import { readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeEach, expect, it } from 'vitest';
 import { HOST_BACKUPS, MISSING } from '../../../../src/features/snapshots/backups/on-hosts.ts';
@@ -33,13 +33,13 @@ beforeEach(async () => {
 
 const left = async () => (await readdir(cluster.path)).filter((name) => name.includes('.db'));
 
-it('fetches the copy whole into this folder, for its owner alone', async () => {
+it('fetches the copy whole, and keeps no file of it', async () => {
   const { stderr } = await restore();
   expect(stderr).toContain(`Fetching ${NAME}`);
   expect(asked).toEqual([`pi1 sftp:copies:/srv/lab backup@nas.home 22 ${NAME}`]);
-  expect((await readFile(path)).equals(cluster.etcd.formatSnapshot())).toBe(true);
-  expect((await stat(path)).mode & 0o777).toBe(0o600);
-  expect(await left()).toEqual([NAME]);
+  expect(stderr).toContain(`Checking ${NAME}`);
+  expect(stderr).not.toContain('cannot be restored');
+  expect(await left()).toEqual([]);
 });
 
 it('leaves nothing of a copy that breaks off, and says why', async () => {

@@ -72,7 +72,7 @@ it.each<[string, ...[Answer, Answer?][]]>([
 
 it.each([
   ['of the host is read there', { hostPath: '/a.db' }, CHECK_HOST_SNAPSHOT],
-  ['of this machine is sent', { path: '/a.db' }, CHECK_SNAPSHOT],
+  ['of this machine is sent', { file: '/a.db' }, CHECK_SNAPSHOT],
 ])('a file %s', async (_, source, expected) => {
   const scripts: string[] = [];
   const transport = fakeTransport('pi1', (script) => (scripts.push(script) === 1 ? TOOLS : RESTORED));

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
 import { EndpointClient } from '../../../../src/etcd-client/endpoint.ts';
-import { copySnapshot, publishCopy } from '../../../../src/features/snapshots/file/copy.ts';
+import { copySnapshot } from '../../../../src/features/snapshots/file/copy.ts';
 import type { TlsCredentials } from '../../../../src/pki/types.ts';
 import { makeAuthority } from '../../../health/cluster.ts';
 import { createFolderPerTest, folder } from '../../../hosts/shells.ts';
@@ -45,8 +45,8 @@ it('arrives whole, in place of what a killed run has left', async () => {
   // No process has this id.
   writeFileSync(join(folder, '.etcd-wizard-snapshot.99999999.ab'), 'half');
   const shares: number[] = [];
-  const { path, bytes } = await copy({ onProgress: (_, share) => shares.push(share) });
-  expect(readFileSync(path).equals(etcd.formatSnapshot())).toBe(true);
+  const { spool, bytes } = await copy({ onProgress: (_, share) => shares.push(share) });
+  expect(readFileSync(await spool.publish('lab.db')).equals(etcd.formatSnapshot())).toBe(true);
   expect(bytes).toBe(etcd.formatSnapshot().length);
   expect(shares.at(-1)).toBe(1);
   expect(readdirSync(folder)).toHaveLength(1);
@@ -91,16 +91,26 @@ it('is not begun where it has no room', async () => {
 it('leaves other files alone, also that of a run that goes on', async () => {
   const others = [`.etcd-wizard-snapshot.${process.pid}.ab`, 'lab.db'];
   for (const name of others) writeFileSync(join(folder, name), 'kept');
-  const { path } = await copy();
+  const { spool } = await copy();
+  const path = spool.origin;
   expect(basename(path)).toMatch(new RegExp(`^\\.etcd-wizard-snapshot\\.${process.pid}\\.[0-9a-f]{8}$`));
   expect(readdirSync(folder).sort()).toEqual([...others, basename(path)].sort());
+  await spool.discard();
 });
 
 it('can be read by the user only, under either name', async () => {
   const target = { folder: join(folder, 'new'), folderOption: '--to', expectedBytes: 1 };
   const readMode = (path: string) => statSync(path).mode & 0o777;
   const made = await copy(target);
-  expect([target.folder, made.path].map(readMode)).toEqual([0o700, 0o600]);
-  expect(readMode(await publishCopy(made, 'lab.db', target))).toBe(0o600);
-  await expect(publishCopy(await copy(target), 'gone/lab.db', target)).rejects.toMatchObject({ code: 'state' });
+  expect([target.folder, made.spool.origin].map(readMode)).toEqual([0o700, 0o600]);
+  expect(readMode(await made.spool.publish('lab.db'))).toBe(0o600);
+  await expect((await copy(target)).spool.publish('gone/lab.db')).rejects.toMatchObject({ code: 'state' });
+});
+
+it('has no name at any time if it is temporary', async () => {
+  const names: string[] = [];
+  const { spool, bytes } = await copy({ isTemporary: true, onProgress: () => names.push(...readdirSync(folder)) });
+  expect([...names, ...readdirSync(folder)]).toEqual([]);
+  expect((await spool.handle.stat()).size).toBe(bytes);
+  await spool.discard();
 });

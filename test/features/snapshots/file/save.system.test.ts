@@ -134,7 +134,7 @@ describe.each(versions.filter((version) => binaries.get(version) !== ''))('snaps
       const place = { transport: createLocalTransport('controller'), folders: [disk], privileged: false };
       const { signal } = new AbortController();
       const check = {
-        source: { path },
+        source: { file: path },
         bytes: 1_000_000,
         version: `${version}.0`,
         revision: 201,

@@ -27,7 +27,7 @@ async function restore({ name = NAME, more = '', typed = true, isDown = false, .
   await home.state.saveAdopted({ pi1: { settings: {} } }, 1);
   await writeFile(join(home.path, name), etcd.formatSnapshot());
   const loaded = await home.load(more, { hosts });
-  const request = await buildRequest(home.io(), loaded, 'lab', { file: `~/${name}`, asks: true, ...options });
+  const request = await buildRequest(home.io(), loaded, 'lab', { file: join(home.path, name), asks: true, ...options });
   const asked: string[] = [];
   const { end } = await runAround(request, ['healthy'], {
     typeName: async (...words) => asked.push(...words) > 0 && typed,

@@ -247,7 +247,7 @@ it('a kit of an intermediate restores without its encrypted parent', async () =>
   await buildExisting(`${DIRECT}, intermediate: true`, { 'key.pem': encryptKey(ca.keyPem, passphrase) }, options);
   await saveKit('the parent CA’s key');
   await loseAll();
-  await cluster.expectRun(`${RESTORE} --yes`, 0, []);
+  await cluster.expectRun(`${RESTORE} --yes`, 0, [], options);
   await expectRestored('existing');
 });
 

@@ -1,7 +1,7 @@
 import type { RestoreRequest } from '../../../../src/features/snapshots/restore/operation.ts';
 
 export const RESTORE: RestoreRequest = {
-  path: '/homelab.db',
+  data: '/homelab.db',
   bytes: 1,
   checksum: '',
   memberIds: [],

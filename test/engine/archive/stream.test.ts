@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, it } from 'vitest';
-import { streamTar } from '../../../src/engine/archive/write.ts';
+import { streamTar } from '../../../src/engine/archive/stream.ts';
 
 /** Each of the two files is a header, its content and padding. The seventh part ends the archive. */
 it.each([1, 2, 3, 4, 5, 6, 7])('leaves no file open if the receiver stops after %d parts', async (wanted) => {

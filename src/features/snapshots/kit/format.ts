@@ -1,0 +1,147 @@
+/**
+ * The file of a recovery kit: a tar archive, encrypted in the age format (age-encryption.org/v1) with a passphrase. It holds
+ * `profile.yaml`, the state files below `state/`, and `snapshot.db`. Memory use does not depend on the snapshot's size.
+ */
+
+import { Readable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
+import { Decrypter, Encrypter } from 'age-encryption';
+import { WizardError } from '../../../base/errors.ts';
+import { t } from '../../../base/language.ts';
+import { readTar, streamTar } from '../../../engine/archive/stream.ts';
+import { MAX_PACKED_BYTES, type PackedCluster } from '../../../state/pack.ts';
+import { type DataFile, readFileParts, statData } from '../file/data-file.ts';
+import { Spool, type Target } from '../file/spool.ts';
+
+const PROFILE = 'profile.yaml';
+const STATE_FOLDER = 'state/';
+const SNAPSHOT = 'snapshot.db';
+/** 128 MiB, as for a pack. age's default takes twice that, which a Raspberry Pi with 512 MB cannot spare. */
+const SCRYPT_LOG_N = 17;
+
+export type KitContent = Pick<PackedCluster, 'profile' | 'files'>;
+
+/** Opens one kit, and says nothing about its passphrase. age calls it the file key. */
+export type KitKey = Uint8Array;
+
+/** Without a buffer of its own, because the parts are large. */
+function toWebStream(parts: AsyncGenerator<Uint8Array, void>): ReadableStream<Uint8Array> {
+  return new ReadableStream({
+    async pull(controller) {
+      const { done, value } = await parts.next();
+      if (done) controller.close();
+      else controller.enqueue(value);
+    },
+    cancel: async () => void (await parts.return()),
+  });
+}
+
+/** @returns the encrypted file, not yet published @throws WizardError `state`; the signal's reason */
+export async function writeKit(
+  { profile, files, snapshot }: KitContent & { snapshot: DataFile },
+  { passphrase, target, signal }: { passphrase: string; target: Target; signal: AbortSignal },
+): Promise<Spool> {
+  const toEntry = (name: string, bytes: Buffer) => ({ name, size: bytes.length, read: () => Readable.from([bytes]) });
+  const { size } = await statData(snapshot);
+  // The small files come first, so that age still yields them from a file that was cut off.
+  const entries = [
+    toEntry(PROFILE, Buffer.from(profile)),
+    ...Object.entries(files).map(([path, bytes]) => toEntry(`${STATE_FOLDER}${path}`, bytes)),
+    { name: SNAPSHOT, size, read: () => readFileParts(snapshot) },
+  ];
+  const encrypter = new Encrypter();
+  encrypter.setPassphrase(passphrase.normalize('NFC'));
+  encrypter.setScryptWorkFactor(SCRYPT_LOG_N);
+  return Spool.fill(target, size, async (spool) => {
+    for await (const part of await encrypter.encrypt(toWebStream(streamTar(entries)))) {
+      signal.throwIfAborted();
+      spool.write(part);
+    }
+  });
+}
+
+/** The header is far shorter than the first part of a file. */
+async function readHeader(path: string): Promise<Buffer> {
+  for await (const part of readFileParts(path)) return part;
+  return Buffer.alloc(0);
+}
+
+function createDecrypter(key: KitKey): Decrypter {
+  const decrypter = new Decrypter();
+  decrypter.addIdentity({ unwrapFileKey: () => key });
+  return decrypter;
+}
+
+/** @returns undefined if the passphrase is wrong @throws WizardError `bad-input` for a damaged file */
+export async function unlockKit(path: string, passphrase: string): Promise<KitKey | undefined> {
+  const decrypter = new Decrypter();
+  decrypter.addPassphrase(passphrase.normalize('NFC'));
+  // age asks its identities in order, so it reaches this one only with a readable header that the passphrase does not open.
+  let isWrong = false;
+  decrypter.addIdentity({
+    unwrapFileKey() {
+      isWrong = true;
+      return null;
+    },
+  });
+  try {
+    return await decrypter.decryptHeader(await readHeader(path));
+  } catch (cause) {
+    if (isWrong) return undefined;
+    throw createDamageError(path, cause);
+  }
+}
+
+export const isKeyOfKit = async (path: string, key: KitKey): Promise<boolean> =>
+  createDecrypter(key)
+    .decryptHeader(await readHeader(path))
+    .then(
+      () => true,
+      () => false,
+    );
+
+/**
+ * Reads the kit to its end, because only the last bytes show that it is complete. The content is not validated.
+ * @param snapshot receives the snapshot; without it, the snapshot is only checked
+ * @throws WizardError `bad-input` for a damaged file, `state`; the signal's reason
+ */
+export async function readKit(
+  path: string,
+  key: KitKey,
+  { snapshot, signal }: { snapshot?: Spool; signal: AbortSignal },
+): Promise<KitContent> {
+  const files = new Map<string, Buffer>();
+  let hasSnapshot = false;
+  let smallBytes = 0;
+  try {
+    const plaintext = await createDecrypter(key).decrypt(toWebStream(readFileParts(path)));
+    for await (const { name, size, parts } of readTar(plaintext)) {
+      if (name === SNAPSHOT && !hasSnapshot) {
+        hasSnapshot = true;
+        for await (const part of parts) {
+          signal.throwIfAborted();
+          snapshot?.write(part);
+        }
+        continue;
+      }
+      smallBytes += size + name.length;
+      if (smallBytes > MAX_PACKED_BYTES) throw createDamageError(path);
+      files.set(name, await buffer(parts));
+    }
+  } catch (thrown) {
+    throw signal.aborted || thrown instanceof WizardError ? thrown : createDamageError(path, thrown);
+  }
+  const profile = files.get(PROFILE);
+  if (profile === undefined || !hasSnapshot) throw createDamageError(path);
+  const stateFiles = [...files].flatMap(([name, bytes]) =>
+    name.startsWith(STATE_FOLDER) ? [[name.slice(STATE_FOLDER.length), bytes] as const] : [],
+  );
+  return { profile: profile.toString(), files: Object.fromEntries(stateFiles) };
+}
+
+const createDamageError = (path: string, cause?: unknown): WizardError =>
+  new WizardError('bad-input', t`${path} could not be opened.`, {
+    why: t`It is cut off, damaged or not a recovery kit. Nothing was changed.`,
+    next: [t`Copy the file again, or use another kit.`],
+    cause,
+  });
