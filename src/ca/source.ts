@@ -8,12 +8,10 @@ export async function createCaSource(options: SourceOptions): Promise<CaSource> 
   if (profile.ca.source === 'self-signed') return createOwnSource({ ...options, ask });
   if (profile.ca.source === 'existing') {
     const { createExistingSource } = await import('./existing/source.ts');
-    const { offerPassphrase } = await import('./existing/offer-passphrase.ts');
     return createExistingSource({
       ...options,
       ask: createPassphrasePrompt(options, 'existing-ca'),
       askOwn: ask,
-      askNew: () => offerPassphrase(options),
     });
   }
   const { createVaultSource } = await import('./vault/source.ts');

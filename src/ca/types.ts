@@ -23,8 +23,8 @@ export interface CaSource {
    * @throws WizardError `pki`; `bug` if the profile has no such CA
    */
   mint(anchor: Anchor, options: { commonName: string; validityDays: number }): Promise<CaMaterials>;
-  /** Offers to encrypt the keys that `mint` creates. @returns the passphrase; undefined for none */
-  offerPassphrase?(): Promise<string | undefined>;
+  /** The passphrase of the key that signs what `mint` creates; undefined if it has none. May prompt for it. */
+  getParentPassphrase?(): Promise<string | undefined>;
   /** Opens the CA for signing. @throws WizardError */
   open(): Promise<CertificateAuthority>;
   /** Absent for a CA without roles and logins. */

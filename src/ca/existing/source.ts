@@ -31,8 +31,6 @@ export interface ExistingSourceOptions
   ask: AskPassphrase;
   /** Prompts for the passphrase of the cluster's own intermediate CA. */
   askOwn: AskPassphrase;
-  /** Offers a passphrase for a new intermediate CA. */
-  askNew?(): Promise<string | undefined>;
 }
 
 /** @throws WizardError `bug` for a profile that names no existing CA */
@@ -45,16 +43,16 @@ export function createExistingSource(options: ExistingSourceOptions): CaSource {
   // Without a key, an external CA signs CSRs ('requests'); with one, certificates are signed in this run ('now').
   const defaultFacts = createFacts(t`the CA in ${fileName}`, existing.keyFile === undefined ? 'requests' : 'now');
 
-  // The existing CA is the "parent" of the cluster's intermediate. A prompt for its key shows that it is encrypted.
-  let parentHasPassphrase = false;
-  const ask: AskPassphrase = (question) => {
-    parentHasPassphrase = true;
-    return options.ask(question);
+  // The existing CA is the "parent" of the cluster's intermediate. Once it is loaded, the last answer is the right one.
+  let parentPassphrase: string | undefined;
+  const ask: AskPassphrase = async (question) => {
+    parentPassphrase = await options.ask(question);
+    return parentPassphrase;
   };
-  // The passphrase that the user chose for a new intermediate CA in this run is not asked for again.
-  let newPassphrase: string | undefined;
+  // An intermediate CA that this run has created may have the parent's passphrase, which is not asked for again.
+  let inheritedPassphrase: string | undefined;
   const askForIntermediate: AskPassphrase = async (question) =>
-    (question.retry ? undefined : newPassphrase) ?? askOwn(question);
+    (question.retry ? undefined : inheritedPassphrase) ?? askOwn(question);
 
   let loadingCa: Promise<ExistingCa> | undefined;
   const load = async (): Promise<ExistingCa> => {
@@ -118,10 +116,12 @@ export function createExistingSource(options: ExistingSourceOptions): CaSource {
       return createIntermediate(await loadSigner(), { commonName, keyAlgorithm, validityDays, now: now() });
     },
 
-    async offerPassphrase() {
+    // Guard: an intermediate CA's key is protected at least as well as the key that signed it. Setup and CA rotation encrypt it
+    // with this passphrase, unless the user has chosen another one.
+    async getParentPassphrase() {
       await loadSigner();
-      if (parentHasPassphrase) newPassphrase = await options.askNew?.();
-      return newPassphrase;
+      inheritedPassphrase = parentPassphrase;
+      return inheritedPassphrase;
     },
 
     async open() {
@@ -131,7 +131,8 @@ export function createExistingSource(options: ExistingSourceOptions): CaSource {
     },
 
     close() {
-      newPassphrase = undefined;
+      parentPassphrase = undefined;
+      inheritedPassphrase = undefined;
       loadingCa = undefined;
       return Promise.resolve();
     },

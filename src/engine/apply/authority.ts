@@ -19,12 +19,22 @@ export function getCaName({ name, ca }: Profile, anchor: Anchor): string {
   return `${name} etcd ${anchor === 'peer' ? 'peer CA' : 'client CA'}`;
 }
 
-/** Creates the missing CAs. Their keys are encrypted if a passphrase was given or chosen. */
+/** Creates the missing CAs. Their keys are encrypted if a passphrase was given, or the parent CA's key has one. */
 export async function mintAuthorities(context: ApplyContext, action: ActionOf<'mint-ca'>): Promise<void> {
-  const { encryptKey, isEncryptedKey } = await import('../../pki/private-key.ts');
+  const { decryptKey, encryptKey, isEncryptedKey } = await import('../../pki/private-key.ts');
   const existingKeys = await Promise.all((['client', 'peer'] as const).map((anchor) => context.state.cas.key(anchor)));
-  // A run that was interrupted between two CAs must not leave one key encrypted and the other unencrypted.
-  if (context.newCaPassphrase === undefined && existingKeys.some((key) => key !== undefined && isEncryptedKey(key))) {
+  const passphrase = context.newCaPassphrase ?? (await context.source.getParentPassphrase?.());
+  const hasOtherPassphrase = (key: string | undefined): boolean => {
+    if (key === undefined || !isEncryptedKey(key)) return false;
+    try {
+      decryptKey(key, passphrase ?? '');
+      return false;
+    } catch {
+      return true;
+    }
+  };
+  // A run that was interrupted between two CAs must give both keys the same passphrase.
+  if (context.newCaPassphrase === undefined && existingKeys.some(hasOtherPassphrase)) {
     throw new WizardError('usage', t`The new CA’s key would have no passphrase, but the other CA’s key has one.`, {
       next: [
         t`To continue with a passphrase:`,
@@ -35,8 +45,6 @@ export async function mintAuthorities(context: ApplyContext, action: ActionOf<'m
       ],
     });
   }
-  let passphrase = context.newCaPassphrase;
-  if (existingKeys.every((key) => key === undefined)) passphrase ??= await context.source.offerPassphrase?.();
   for (const anchor of action.anchors) {
     const ca = await context.source.mint(anchor, {
       commonName: getCaName(context.profile, anchor),

@@ -87,10 +87,9 @@ export function createPlainInteraction(io: Parameters<typeof createPrompter>[0])
 /** @returns undefined if the user skips it */
 async function askSecret(
   prompter: Prompter,
-  { kind, prompt, retry, mayBeEmpty, offer, hint }: Parameters<Interaction['secret']>[0],
+  { kind, prompt, retry, mayBeEmpty, hint }: Parameters<Interaction['secret']>[0],
 ): Promise<string | undefined> {
   const ask = () => prompter.secret(prompt.replace(/:?\s*$/, ':'));
-  for (const each of offer?.text ?? []) prompter.printText(each);
   if (hint !== undefined && !retry) prompter.print(hint.text, `  ${hint.command}`);
   if (retry) prompter.print(t`That was not accepted; try again.`);
   const typed = await ask();

@@ -72,15 +72,12 @@ function createsIntermediate(input: PlanInput): boolean {
   return newCa?.keyFile !== undefined && tryInspect(input, newCa.certificatePem)?.selfSigned === false;
 }
 
-/**
- * Every setup or rotation that creates an intermediate CA explains what its key can do.
- * `ca/existing/offer-passphrase.ts` offers a passphrase for that key if the parent CA has one.
- */
+/** Every setup or rotation that creates an intermediate CA explains what its key can do. */
 function warnOfIntermediate(input: PlanInput): Findings {
   if (!createsIntermediate(input)) return [];
   return warn('intermediate-key', [], {
     what: t`The intermediate CA’s key is stored on this computer. What it signs is trusted wherever your root CA is.`,
-    why: t`It can sign certificates for other services, too. Recovery kits contain it, and your own CA’s passphrase does not protect it.`,
+    why: t`It can sign certificates for other services, too. If your CA’s key has a passphrase, this key gets one too: the same, unless you choose another.`,
   });
 }
 

@@ -1,10 +1,9 @@
-/** What the user learns and chooses about the key of an intermediate CA, on a fake cluster. */
-import { writeFile } from 'node:fs/promises';
+/** How the key of an intermediate CA is protected, on a fake cluster. */
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { offerPassphrase } from '../../../src/ca/existing/offer-passphrase.ts';
 import { listSecrets } from '../../../src/features/certs/theft/secrets.ts';
-import { isEncryptedKey } from '../../../src/pki/private-key.ts';
+import { decryptKey, encryptKey, isEncryptedKey } from '../../../src/pki/private-key.ts';
 import { profileOf } from '../../etcd/fixtures.ts';
 import { caExtensions, DAY, makeCertificate } from '../../pki/certificates.ts';
 import { FakeCluster } from '../../support/fake-cluster.ts';
@@ -20,9 +19,14 @@ const ca = { source: 'existing', peers: 'same', existing };
 const REPLAY = 'replay lab --accept-new-host-keys';
 const PARENT = 'passphrase of the home root';
 const OWN = 'several other words here';
-const OFFER = 'Automatic renewal';
 const WARNING = 'trusted wherever your root CA is';
-const isEncrypted = async () => isEncryptedKey((await cluster.state.cas.key('client')) ?? '');
+const env = { ETCD_WIZARD_CA_PASSPHRASE: PARENT };
+
+async function expectEncrypted(file: string, passphrase: string): Promise<void> {
+  const key = await readFile(join(cluster.state.folder, file), 'utf8');
+  expect(isEncryptedKey(key)).toBe(true);
+  expect(decryptKey(key, passphrase)).toContain('BEGIN PRIVATE KEY');
+}
 
 async function createRoot(passphrase?: string): Promise<void> {
   const life = { notBefore: Date.now() - DAY, notAfter: Date.now() + 9000 * DAY };
@@ -33,38 +37,30 @@ async function createRoot(passphrase?: string): Promise<void> {
   await cluster.configure(JSON.stringify({ ca }));
 }
 
-it('encrypts it with the chosen passphrase, after a weak and a mistyped one', async () => {
-  await createRoot(PARENT);
-  const answers = typing(PARENT, 'y', 'aaaaaa', OWN, 'mistyped', OWN, OWN);
-  await cluster.expectRun(REPLAY, 0, [WARNING, OFFER, 'too easy', 'do not match'], answers);
-  expect(await isEncrypted()).toBe(true);
-  const env = { ETCD_WIZARD_CA_PASSPHRASE: PARENT };
-  await cluster.expectRun('certs rotate-ca lab --yes', 0, 'gets the passphrase that you passed', { env });
-});
-
-it('leaves it unencrypted on Enter, and warns and offers again only for a new CA', async () => {
-  await createRoot(PARENT);
-  await cluster.expectRun(REPLAY, 0, OFFER, typing(PARENT, 'y', ''));
-  expect(await isEncrypted()).toBe(false);
-  expect(await cluster.expectRun('plan lab --json', 0, [])).not.toContain('intermediate-key');
-  expect(await cluster.show('certs rotate-ca lab', typing(PARENT, '', 'n'))).toMatch(/Enter for none/);
-  await writeFile(join(cluster.path, 'passphrase'), PARENT, { mode: 0o600 });
-  await cluster.expectRun('certs rotate-ca lab --yes --json --ca-passphrase-file passphrase', 0, '"intermediate-key"');
-});
-
 it.each([
-  ['with --yes', PARENT, `${REPLAY} --yes`],
-  ['if the parent has none', undefined, REPLAY],
-])('offers no passphrase %s', async (_, passphrase, command) => {
-  await createRoot(passphrase);
-  expect(await cluster.expectRun(command, 0, WARNING, typing(passphrase ?? 'y'))).not.toContain('Enter for none');
-  expect(await isEncrypted()).toBe(false);
+  ['typed once, after a wrong one', REPLAY, typing('mistyped', PARENT, 'y')],
+  ['from the environment', `${REPLAY} --yes`, { env }],
+])('gets the parent’s passphrase, %s', async (_, command, options) => {
+  await createRoot(PARENT);
+  await cluster.expectRun(command, 0, WARNING, options);
+  await expectEncrypted('ca-key.pem', PARENT);
+  expect(await cluster.expectRun('plan lab --json', 0, [])).not.toContain('intermediate-key');
+  await cluster.expectRun('certs renew lab --all --yes', 0, [], { env });
 });
 
-it('does not take an interruption for the choice of no passphrase', async () => {
-  const interaction = { readsPlans: true as const, secret: async () => undefined, sendCredentials: async () => false };
-  const offer = offerPassphrase({ profile: profileOf({ ca }), interaction, signal: AbortSignal.abort() });
-  await expect(offer).rejects.toMatchObject({ code: 'interrupted' });
+it('gets another passphrase with --encrypt-ca', async () => {
+  await createRoot(PARENT);
+  await cluster.expectRun(`${REPLAY} --encrypt-ca`, 0, [], typing(OWN, OWN, 'mistyped', PARENT, 'y'));
+  await expectEncrypted('ca-key.pem', OWN);
+});
+
+it('has none under a parent without one, and gets it in a rotation once the parent has one', async () => {
+  await createRoot();
+  await cluster.expectRun(`${REPLAY} --yes`, 0, WARNING, { env });
+  expect(isEncryptedKey((await cluster.state.cas.key('client')) ?? '')).toBe(false);
+  await writeFile(existing.keyFile, encryptKey(await readFile(existing.keyFile, 'utf8'), PARENT));
+  await cluster.expectRun('certs rotate-ca lab --yes --json', 0, '"intermediate-key"', { env });
+  await expectEncrypted('next-ca-key.pem', PARENT);
 });
 
 it.each([

@@ -98,7 +98,7 @@ const toOwnSource = (ca: Profile['ca']): Profile['ca'] => {
 };
 
 async function createOwnCas({ profile, source, passphrase: givenPassphrase, now }: FirstPhaseOptions): Promise<NewCa> {
-  const passphrase = givenPassphrase ?? (await source.offerPassphrase?.());
+  const passphrase = givenPassphrase ?? (await source.getParentPassphrase?.());
   const { encryptKey } = await import('../../../pki/private-key.ts');
   const anchors: Anchor[] = profile.ca.peers === 'same' ? ['client'] : ['client', 'peer'];
   const createdCas = new Map<Anchor, CaMaterials>();
