@@ -200,7 +200,7 @@ describe('"snapshot save"', () => {
 });
 
 it.each([
-  ['another cluster’s card is refused before it is saved as a backup', STRANGERS, 65],
+  ['another cluster’s card is refused', STRANGERS, 65],
   ...variants(['the cluster’s own card is restored', undefined, 0]),
 ])('%s', async (_, memberIds, code) => {
   const folder = join(cluster.path, 'card/member/snap');
