@@ -1,4 +1,4 @@
-/** The checks that fail a saved cluster's health although its members work: it has lost data, or a former member serves beside it. */
+/** The checks that fail a saved cluster's health although its members work: it has lost data or cannot store more, or a former member serves beside it. */
 
 import { t } from '../base/language.ts';
 import { nameProgram } from '../base/program-name.ts';
@@ -7,6 +7,8 @@ import { findRevisionDrop, readHostsToken, readRevision } from '../health/revisi
 import type { ClusterHealth } from '../health/types.ts';
 import { describeProblem } from '../plan/recovery.ts';
 import { describeDrop, type RevisionDrop } from '../plan/revision-drop.ts';
+import { readUnappliedEdits } from '../state/unapplied-edits.ts';
+import { createFolderCheck, type DataPaths } from './data-folders.ts';
 import { dialLostHosts } from './lost-hosts.ts';
 
 /** Without `connections`, the checks use no SSH. */
@@ -30,10 +32,12 @@ export function createDataChecks(cluster: Cluster): (health: ClusterHealth) => P
       };
     return lastToken.token;
   };
+  const checkFolders = connections && createFolderCheck(connections, (member) => findDataPaths(cluster, member));
   let saveIntervalMs = 0;
   let returnedHosts: string[] | undefined;
   let dialedAt = Number.NEGATIVE_INFINITY;
   return async (health) => {
+    const pendingFolders = checkFolders?.(health.members.flatMap(({ name, up }) => (up ? name : [])));
     if (performance.now() - dialedAt > REPEAT_MS) {
       dialedAt = performance.now();
       const dialing = listReturnedHosts(cluster, health).then((names) => {
@@ -45,8 +49,29 @@ export function createDataChecks(cluster: Cluster): (health: ClusterHealth) => P
     const reading = readRevision(health.members.map(({ sample }) => sample));
     const drop = await findRevisionDrop({ profile, state, saveIntervalMs, ...(connections && { readToken }) }, reading);
     saveIntervalMs = REPEAT_MS;
-    return withFailures(health, { drop, returnedHosts: returnedHosts ?? [] }, profileArg);
+    const withFolders = withFolderFailures(health, (await pendingFolders) ?? new Map());
+    return withFailures(withFolders, { drop, returnedHosts: returnedHosts ?? [] }, profileArg);
   };
+}
+
+/** The folders that the member runs with. Those of an adopted member are known only if they are the profile's. */
+async function findDataPaths({ profile, state }: Cluster, member: string): Promise<DataPaths | undefined> {
+  const settings = (await state.read()).adopted?.[member]?.settings;
+  const { dataDir, walDir } = (await readUnappliedEdits(profile, state)).applied.etcd;
+  const isKnown = settings === undefined || (settings['data-dir'] === dataDir && settings['wal-dir'] === walDir);
+  return isKnown ? { dataDir, walDir } : undefined;
+}
+
+function withFolderFailures(health: ClusterHealth, failures: ReadonlyMap<string, string>): ClusterHealth {
+  if (failures.size === 0) return health;
+  const members = health.members.map((member) => {
+    const why = failures.get(member.name);
+    if (why === undefined) return member;
+    // This replaces the earlier warning of the host's alert timer about the same disk.
+    const remarks = member.remarks.filter((each) => !member.diskFailure || !each.includes(member.diskFailure));
+    return { ...member, diskFailure: why, remarks: [t`its host has a disk problem. ${why}`, ...remarks] };
+  });
+  return { ...health, members, state: health.state === 'healthy' ? 'degraded' : health.state };
 }
 
 async function listReturnedHosts(cluster: Cluster, { members }: ClusterHealth): Promise<string[]> {

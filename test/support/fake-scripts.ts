@@ -42,6 +42,8 @@ interface Members {
 }
 
 export const listScripts = (cluster: Cluster, { start, note }: Members): FakeScript[] => [
+  // The health check of the data folders finds nothing.
+  ['is_gone()', () => ''],
   [
     'exec systemctl "$1" -- "$2"',
     async (name, [verb]) => {

@@ -1,16 +1,12 @@
 /** Cause: the data directory's disk has no free space or no free inodes. */
 
 import { t } from '../../../base/language.ts';
+import { MIN_FREE_INODES, SEGMENT_BYTES } from '../../../etcd/disk-needs.ts';
 import { diskHasSpace, etcdIsRunning } from '../../checks/contradictions.ts';
 import { forEachMember } from '../../checks/helpers.ts';
 import { detectSystemError } from '../file/shared.ts';
 import { type Cause, DOWNTIME_EFFECTS } from '../types.ts';
 import { findMount } from './shared.ts';
-
-/** etcd preallocates log segments of 64 MB (wal.SegmentSizeBytes). */
-const SEGMENT_BYTES = 64_000_000;
-/** The free inodes that etcd needs. A start alone creates several files: .touch, the next log segment, snapshots. */
-const MIN_FREE_INODES = 10;
 
 const detectFullDisk = forEachMember((member) => {
   const { name, dataDir } = member;
