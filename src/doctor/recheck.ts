@@ -12,6 +12,8 @@ import { listUnseen, type Verdict } from './verdict-queries.ts';
 type Finding = Pick<FullFinding, 'id' | 'certainty' | 'hosts' | 'source' | 'isOnlyLogged'>;
 
 interface CheckResult {
+  /** A fix has run after this check, but has changed nothing, so it cannot be why a finding is gone. */
+  wasFixIdle?: boolean;
   findings: readonly Finding[];
   verdict?: Verdict | undefined;
   /** Absent if nothing was inspected. */
@@ -21,7 +23,7 @@ interface CheckResult {
 /** Whether what the finding was about has been seen to work. */
 export function confirmsRepair(finding: Finding, before: CheckResult, now: CheckResult): boolean {
   const { verdict, findings } = now;
-  if (!verdict?.isServed || !isRechecked(finding, before, now)) return false;
+  if (before.wasFixIdle || !verdict?.isServed || !isRechecked(finding, before, now)) return false;
   // If the cluster still fails without a finding, or a new finding concerns the same hosts, the fault may be the same one.
   if (verdict.result === 'fails' && findings.length === 0) return false;
   if (listNewFindings(before.findings, findings).some((added) => sharesHost(finding, added))) return false;

@@ -16,5 +16,6 @@ const MEMBER_FAILURES: readonly WizardError['code'][] = ['start', 'quorum', 'pro
  */
 export function noteFixResult(report: DoctorReport, { outcome, error }: RunResult): DoctorReport {
   const isCarriedOut = error === undefined ? outcome !== 'waiting' : MEMBER_FAILURES.includes(error.code);
+  if (outcome === 'nothing-to-do') return { ...report, wasFixIdle: true };
   return isCarriedOut ? report : { ...report, fix: undefined };
 }

@@ -88,6 +88,8 @@ export type DiagnoseTarget = ClusterTarget | { embedded: string };
 
 /** A diagnosis, formatted for the screen. */
 export interface DoctorReport {
+  /** The fix that ran after this report has changed nothing. */
+  wasFixIdle?: boolean;
   /** For example "homelab" or "What was pasted". */
   title: string;
   findings: readonly Pick<Finding, 'id' | 'title' | 'certainty' | 'hosts' | 'under' | 'source' | 'isOnlyLogged'>[];

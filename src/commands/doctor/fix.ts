@@ -119,7 +119,7 @@ async function fixMembers(
   const nextFix = cluster.isSaved ? chooseFix(first, cluster) : undefined;
   const report = { evidence: first.evidence, diagnosis: before, next: [], nextFix };
   if (!io.flags.json) await printReport(io, { ...report, isQuestionNext });
-  const { now, runs, failure } = await applyFixes(cluster, first, {
+  const { now, runs, hasChanged, failure } = await applyFixes(cluster, first, {
     signal: io.signal,
     onRun: () => (io.flags.json ? undefined : io.out('')),
     // After a failure the cluster is still inspected again, because the new findings say more than the failed step.
@@ -130,7 +130,7 @@ async function fixMembers(
   if (isQuestionNext && runs === 0 && areMembersSound(now))
     return { ...end, code: getExitCode(now.evidence, now.diagnosis) };
   const after = { evidence: now.evidence, diagnosis: fillNames(now.diagnosis), next: [], checkCommand };
-  const code = await reportFixes(io, report, after, runs > 0);
+  const code = await reportFixes(io, report, after, { hasRun: runs > 0, hasChanged });
   if (!io.flags.json) explainSkippedFix(io, after, cluster, runs > 0);
   if (failure === undefined || code !== EXIT.ok) return { ...end, code };
   // The last run failed although no finding remains. Without its error, the report would look like a success.
@@ -140,7 +140,8 @@ async function fixMembers(
 
 /**
  * Repeats fixing and inspecting until no automatic fix is left.
- * @returns `now`, the last inspection; `runs`, the number of fixes tried; `failure`, if the last one failed
+ * @returns `now`, the last inspection; `runs`, the number of fixes tried; `hasChanged`, whether any of them changed
+ *   something; `failure`, if the last one failed
  * @throws WizardError of a run that stopped before it changed anything
  */
 export async function applyFixes(
@@ -151,8 +152,9 @@ export async function applyFixes(
     onFailure,
     signal,
   }: { onRun?(choice: FixChoice): void; onFailure(error: WizardError): void; signal?: AbortSignal },
-): Promise<{ now: Inspection; runs: number; failure: WizardError | undefined }> {
+): Promise<{ now: Inspection; runs: number; hasChanged: boolean; failure: WizardError | undefined }> {
   let now = first;
+  let hasChanged = false;
   let failure: WizardError | undefined;
   // No fix is tried twice, so the loop ends.
   const tried: FixChoice[] = [];
@@ -163,17 +165,17 @@ export async function applyFixes(
     onRun?.(choice);
     const end = await runFix(cluster, choice);
     if (end === 'declined') break;
-    failure = end === 'done' ? undefined : end;
+    failure = typeof end === 'string' ? undefined : end;
+    hasChanged ||= failure ? failure.partial : end !== 'nothing-to-do';
     if (failure) onFailure(failure);
     now = await inspectAfterFix(first.diagnosis, now, (before) => cluster.inspect(before), signal);
   }
-  return { now: dismissGuesses(first.diagnosis, now), runs: tried.length, failure };
+  return { now: dismissGuesses(first.diagnosis, now), runs: tried.length, hasChanged, failure };
 }
 
-async function runFix(cluster: FixTarget, choice: FixChoice): Promise<'done' | 'declined' | WizardError> {
+async function runFix(cluster: FixTarget, choice: FixChoice): Promise<RunEnd['outcome'] | WizardError> {
   try {
-    const { outcome } = await cluster.run(toOperation(choice));
-    return outcome === 'declined' ? outcome : 'done';
+    return (await cluster.run(toOperation(choice))).outcome;
   } catch (thrown) {
     const error = asWizardError(thrown);
     // A failed comparison of the members' data also ends the repair: an inspection cannot see that data is missing, and
@@ -186,22 +188,31 @@ async function runFix(cluster: FixTarget, choice: FixChoice): Promise<'done' | '
 /**
  * Prints the findings before and after the fixes.
  * @param report the current findings, with this cluster's names in commands
- * @param mended whether any fix was tried
  * @returns the exit code
  */
-async function reportFixes(io: CommandIo, before: Inspection, report: ReportInput, mended: boolean): Promise<number> {
+async function reportFixes(
+  io: CommandIo,
+  before: Inspection,
+  report: ReportInput,
+  { hasRun, hasChanged }: { hasRun: boolean; hasChanged: boolean },
+): Promise<number> {
   const { evidence, diagnosis: after } = report;
   const code = getExitCode(evidence, after);
   if (io.flags.json) {
     io.out(
-      formatJsonLine({ type: 'diagnosis', mended, before: toDiagnosisJson(before), after: toDiagnosisJson(report) }),
+      formatJsonLine({
+        type: 'diagnosis',
+        mended: hasChanged,
+        before: toDiagnosisJson(before),
+        after: toDiagnosisJson(report),
+      }),
     );
     return code;
   }
-  if (!mended) return code;
+  if (!hasRun) return code;
   io.out('');
   io.out(t`Before and after:`);
-  for (const line of compareFindings(before, report)) io.out(`  ${line}`);
+  for (const line of compareFindings(before, report, hasChanged)) io.out(`  ${line}`);
   io.out('');
   return printReport(io, report);
 }
@@ -234,10 +245,10 @@ const toCheckResult = (inspection: Inspection) => ({
 
 /**
  * One line per finding: fixed, not fixed, new, or not confirmed (it is gone, but the second inspection could not verify
- * the fix).
+ * the fix, or no action has changed anything).
  */
-export function compareFindings(first: Inspection, now: Inspection): string[] {
-  const [before, after] = [toCheckResult(first), toCheckResult(now)];
+export function compareFindings(first: Inspection, now: Inspection, hasChanged = true): string[] {
+  const [before, after] = [{ ...toCheckResult(first), wasFixIdle: !hasChanged }, toCheckResult(now)];
   const isFixed = (finding: Finding) => confirmsRepair(finding, before, after);
   const remainingIds = new Set(after.findings.map(({ id }) => id));
   const [remains, fixed, added, unchecked] = [t`not fixed`, t`fixed`, t`new`, t`not confirmed`];

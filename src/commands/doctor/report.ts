@@ -136,14 +136,22 @@ export const toDiagnosisJson = (inspection: VerdictInput) => ({
   verdict: decideVerdict(inspection),
 });
 
-/** A partial check exits with 0, as in earlier releases, unless it saw nothing or left out a crashed etcd. */
+/** A partial check exits with 0, unless it saw nothing, left out a crashed etcd, or was refused access to a host. */
 export function getExitCode(evidence: Evidence, diagnosis: Diagnosis): number {
   const verdict = decideVerdict({ evidence, diagnosis });
   if (verdict.result === 'fails') return EXIT.findings;
   // `hasCrashedCluster`: etcd has crashed in another cluster on the host, which was not inspected.
   const isUnknown = isUnseen(verdict, 'etcd') || evidence.hasCrashedCluster || hasSeenNothing(evidence);
-  return isUnknown ? EXIT.unknown : EXIT.ok;
+  return isUnknown || wasRefused(evidence) ? EXIT.unknown : EXIT.ok;
 }
+
+/** Without a profile, the doctor also tries logins that the user has not named, so only sudo's refusal counts. */
+const wasRefused = ({ source, members }: Evidence): boolean =>
+  members.some(
+    ({ sshError }) =>
+      sshError === 'privilege' ||
+      (source === 'profile' && (sshError === 'authentication' || sshError === 'no-terminal')),
+  );
 
 /** Whether no host could be read, and no port of etcd was tried. */
 function hasSeenNothing({ source, members, dials }: Evidence): boolean {

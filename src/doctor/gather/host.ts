@@ -90,7 +90,7 @@ export async function gatherHost(
   const gaps: Evidence['gaps'] = [];
   const addGap = (what: string) => void gaps.push({ host: name, what });
   try {
-    const report = await inspectFacts(transport, { ...questions, discover: true }, signal, addGap);
+    const report = await inspectFacts(transport, member, { ...questions, discover: true }, signal, addGap);
     const { clock, addresses } = report.facts;
     member.facts = report.facts;
     member.addresses = addresses.map(({ address }) => address);
@@ -237,15 +237,18 @@ async function gatherMember(
   }
 }
 
-/** Reads the host's facts. If root access is refused, this continues without it. */
+/** Reads the host's facts. If root access is refused, this marks the member, and continues without it. */
 async function inspectFacts(
   transport: Transport,
+  member: MemberEvidence,
   questions: Partial<FactQuestions>,
   signal: AbortSignal,
   addGap: (what: string) => void,
 ): Promise<HostReport> {
   const report = await inspectHost(transport, questions, { signal }).catch((thrown: unknown) => {
     if (asWizardError(thrown).code !== 'privilege') throw thrown;
+    member.sshError = 'privilege';
+    addGap(describeFailure(thrown));
     transport.privilege = 'none';
     return inspectHost(transport, questions, { signal });
   });

@@ -62,6 +62,12 @@ async function fix(
 }
 
 describe('doctor --fix', () => {
+  it('does not call a finding fixed if the run changed nothing', async () => {
+    const run: FixTarget['run'] = async () => ({ outcome: 'nothing-to-do' });
+    expect((await fix(having(LIMIT), { run })).compared).toEqual([expect.stringMatching(/^ {2}\? /)]);
+    expect(JSON.parse((await fix(having(LIMIT), { run, json: true })).out.join())).toMatchObject({ mended: false });
+  });
+
   it.each<[string, Finding[], string, string[]]>([
     ['replays', [LIMIT], 'remediation', ['pi1, pi2: fd-limit']],
     [
