@@ -53,6 +53,7 @@ export function parseFacts(records: readonly FactRecord[], context: ParseContext
   const etcd = readProgram(records, 'etcd', /^etcd Version: (\S+)/);
   const etcdctl = readProgram(records, 'etcdctl', /^etcdctl version: (\S+)/);
   const kubelet = field('kubelet');
+  const files = parseFiles(records, context.questions);
   return {
     host: context.host,
     user: context.user,
@@ -85,12 +86,12 @@ export function parseFacts(records: readonly FactRecord[], context: ParseContext
     kubelet: kubelet ? { path: kubelet } : undefined,
     package: parsePackage(records),
     openssl: parseOpenssl(records),
-    etcdProcesses: parseEtcdProcesses(records, context.hostNow),
+    etcdProcesses: parseEtcdProcesses(records, context.hostNow, files),
     listeners: parseListeners(records),
     mounts: parseMounts(records),
     mountPoints: parseMountPoints(records),
     ...(field('formerwal') !== undefined && { formerWals: listLines(records, 'formerwal') }),
-    files: parseFiles(records, context.questions),
+    files,
     dataDirs: parseDataDirs(records, context.questions),
     services: parseServices(records, context.questions),
     // The doctor's evidence leaves this computer in support bundles, so with `discover` the files that start

@@ -151,7 +151,11 @@ export const parseTexts = (records: readonly FactRecord[]): SettingsFile[] =>
     }));
 
 /** @param hostNow the host's clock during the report, epoch milliseconds */
-export function parseEtcdProcesses(records: readonly FactRecord[], hostNow: number): EtcdProcess[] {
+export function parseEtcdProcesses(
+  records: readonly FactRecord[],
+  hostNow: number,
+  files: HostFacts['files'],
+): EtcdProcess[] {
   const texts = parseTexts(records);
   const uptime = Number(records.find(({ key }) => key === 'uptime')?.fields[0]);
   // The records of a process follow it.
@@ -184,9 +188,10 @@ export function parseEtcdProcesses(records: readonly FactRecord[], hostNow: numb
     const toAbsolutePath = (path: string) => posix.resolve(cwd?.startsWith('/') ? cwd : '/', path);
     const config = readFlag(argv, 'config-file') ?? environment.ETCD_CONFIG_FILE;
     // A container's configuration file is reported under the process ID, and a host's under ''.
-    const text = texts.find(
-      ({ path, inside }) => config && path === toAbsolutePath(config) && inside === (container ? pid : ''),
-    );
+    const configPath = config ? toAbsolutePath(config) : '';
+    const text = texts.find(({ path, inside }) => path === configPath && inside === (container ? pid : ''))?.text;
+    // A file that etcd may no longer read is not reported with its process, but may be among the requested files.
+    const configText = text ?? (container ? undefined : files[configPath]?.content);
     // /proc/PID/status lists the real, effective, saved and file system ids. The effective one counts.
     const [uid, gid] = [status('Uid')[1], status('Gid')[1]];
     const [capabilities = ''] = status('CapEff');
@@ -198,7 +203,7 @@ export function parseEtcdProcesses(records: readonly FactRecord[], hostNow: numb
         environment,
         isEnvironmentHidden: !ownRecords.has('environ') || undefined,
         service: service || undefined,
-        dataDir: toAbsolutePath(findDataDir(argv, environment, text?.text)),
+        dataDir: toAbsolutePath(findDataDir(argv, environment, configText)),
         exe: exe || undefined,
         version: version || undefined,
         // Its start is in hundredths of a second since boot.

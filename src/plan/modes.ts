@@ -8,7 +8,7 @@ import { formatMode } from '../base/file-mode.ts';
 import { t } from '../base/language.ts';
 import { unique } from '../base/unique.ts';
 import { COPIES, NOTIFY, RENEWAL, SNAPSHOTS, WIZARD_FOLDER } from '../etcd/host-timers.ts';
-import { CURRENT, getLinkTarget, PROGRAM_FOLDER, PROGRAMS } from '../etcd/release.ts';
+import { CURRENT, getChecksumFile, getLinkTarget, PROGRAM_FOLDER, PROGRAMS } from '../etcd/release.ts';
 import { DATA_HOME, type FolderSpec, type Layout, listDataFolders, PACKAGE_HOME } from '../runtimes/layout.ts';
 import { RECORD_FILE } from './applied/record.ts';
 import { getPendingFolder } from './requests.ts';
@@ -92,6 +92,7 @@ function listFileRules({ kind, revocations, conf }: Layout): Rules {
   return [
     [revocations, exactly(conf.mode)],
     [RECORD_FILE, atMost(0o600)],
+    [getChecksumFile(CURRENT), atMost(0o644)],
     ...PROGRAMS.map((program): Rules[number] => [getLinkTarget(program), exactly(0o755)]),
   ];
 }

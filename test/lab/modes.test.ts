@@ -58,8 +58,10 @@ describe.each([
     ['go-rwx /usr/local/lib/etcd-wizard', FIX],
   ])('after chmod -R %s and a restart, %s brings the member back', async (change, command) => {
     await lab.host(0).exec(`chmod -R ${change}; ${restart}; sleep 2`);
-    await run(command);
+    const output = await run(command);
     await expectHealthy(lab, 'homelab');
+    // The doctor leaves the timers' files to a replay, which its warning recommends.
+    if (output.includes('(replay)')) await run(REPLAY);
     expect(await listModes()).toBe(wantedModes);
   });
 
@@ -109,5 +111,12 @@ describe.skipIf(released === undefined)('a cluster of 1.7.0', () => {
     expect(actions.flatMap(({ folders = [] }) => folders)).toEqual([]);
     await run(REPLAY);
     expect(await readState()).toBe(before);
+  });
+
+  it('gets no more than a way through a closed folder of the user', async () => {
+    await lab.host(0).sh('chmod -R go-rwx /srv/apps; systemctl restart --no-block etcd; sleep 2');
+    await run(REPLAY, [1]);
+    await run(FIX);
+    expect(await lab.host(0).sh('stat -c %a /srv/apps')).toBe('701\n');
   });
 });
