@@ -1,20 +1,18 @@
 /** What the app prints on exit. A message is dropped once a later run has made it obsolete. */
 
-import { EXIT } from '../src/base/errors.ts';
+import { asWizardError } from '../src/base/errors.ts';
 import { nameProgram } from '../src/base/program-name.ts';
+import { Outcomes } from '../src/frontends/outcomes.ts';
+import type { RunEnd } from '../src/frontends/run-types.ts';
 import type { AppOperation } from './operations.ts';
 import { isSuccess } from './screens/run-progress.ts';
 import type { ExitReport, RunResult } from './services.ts';
 
 interface Result {
   cluster: string;
-  /** A run without an operation applies the profile, and so counts as `settings`. */
-  kind: AppOperation['kind'];
-  hasSucceeded: boolean;
-  /** Set only if the run failed. */
-  exitCode: number | undefined;
-  /** The run failed before it started any action, and no earlier run was left unfinished. */
-  isRefusal: boolean;
+  task: string;
+  /** The run did all that it was asked for. */
+  isComplete: boolean;
   /** The run's summary. */
   lines: readonly string[];
 }
@@ -22,6 +20,11 @@ interface Result {
 export class ExitMessages {
   #results: Result[] = [];
   #errors: ExitReport['messages'] = [];
+  readonly #outcomes: Outcomes;
+
+  constructor(outcomes = new Outcomes()) {
+    this.#outcomes = outcomes;
+  }
 
   /** Keeps only the latest error that occurred outside a run. */
   setError(error: unknown): void {
@@ -29,45 +32,54 @@ export class ExitMessages {
   }
 
   addResult(cluster: string, operation: AppOperation | undefined, result: RunResult, hasStartedActions: boolean): void {
-    const { outcome, summary, error } = result;
-    const kind = operation?.kind ?? 'settings';
+    const { outcome, summary, error, undone } = result;
+    const task = `${cluster} ${nameTask(operation)}`;
+    this.#outcomes.beginTask(task);
+    this.#outcomes.record(cluster, hasEnded(result) ? result : asWizardError(error), hasStartedActions);
     if (outcome === 'declined') {
-      // The run got as far as a plan, so what had kept the same operation from starting is corrected.
-      const isCorrected = (earlier: Result) =>
-        earlier.cluster === cluster && earlier.kind === kind && earlier.isRefusal;
-      this.#results = this.#results.filter((earlier) => !isCorrected(earlier));
+      this.#results = this.#results.filter((earlier) => earlier.task !== task || this.#isCurrent(earlier));
       return;
     }
-    const hasSucceeded = isSuccess(outcome);
+    const isComplete = isSuccess(outcome) && !undone?.length;
     const command = getCommand(operation);
     // An earlier summary may recommend the command that has now succeeded. That line is dropped.
     const recommendsThisRun = (line: string) =>
-      hasSucceeded && command !== undefined && line.startsWith(nameProgram(`  etcd-wizard ${command} ${cluster} `));
-    // Any new result replaces the cluster's earlier failures. Removing the cluster also drops its successes.
+      isComplete && command !== undefined && line.startsWith(nameProgram(`  etcd-wizard ${command} ${cluster} `));
+    // Removing the cluster also drops its successes.
     const isObsolete = (earlier: Result) =>
-      earlier.cluster === cluster && (outcome === 'removed' || !earlier.hasSucceeded);
-    const followsUnfinishedRun = this.#results.some((earlier) => isObsolete(earlier) && !earlier.isRefusal);
+      earlier.cluster === cluster &&
+      (outcome === 'removed' || !this.#isCurrent(earlier) || (earlier.task === task && !earlier.isComplete));
     this.#errors = [];
     this.#results = this.#results
       .filter((earlier) => !isObsolete(earlier))
       .map((earlier) => ({ ...earlier, lines: earlier.lines.filter((line) => !recommendsThisRun(line)) }));
-    const exitCode = outcome === 'failed' ? (error?.exitCode ?? EXIT.failed) : undefined;
-    const isRefusal = outcome === 'failed' && !hasStartedActions && !followsUnfinishedRun;
-    this.#results.push({ cluster, kind, hasSucceeded, exitCode, isRefusal, lines: summary });
+    this.#results.push({ cluster, task, isComplete, lines: summary });
+  }
+
+  /** A failure is printed as long as it counts for the exit code. */
+  #isCurrent({ isComplete, task }: Result): boolean {
+    return isComplete || this.#outcomes.hasFailed(task);
   }
 
   forget(cluster: string): void {
+    this.#outcomes.forget(cluster);
     this.#results = this.#results.filter((each) => each.cluster !== cluster);
-  }
-
-  /** The exit code of the last failed run that no later run has made obsolete, else 0. */
-  getExitCode(): number {
-    return this.#results.findLast(({ exitCode }) => exitCode !== undefined)?.exitCode ?? EXIT.ok;
   }
 
   list(): ExitReport['messages'] {
     return [...this.#results.flatMap(({ lines }) => lines), ...this.#errors];
   }
+}
+
+const hasEnded = (result: RunResult): result is RunResult & RunEnd =>
+  isSuccess(result.outcome) || result.outcome === 'declined';
+
+/** Runs with the same name do the same work, so the later one replaces the result of the earlier one. */
+function nameTask(operation: AppOperation | undefined): string {
+  if (operation === undefined) return 'settings';
+  if (operation.kind === 'replay') return operation.renew ? 'renewal' : operation.remediation ? 'repair' : 'settings';
+  if (operation.kind === 'connect') return `connect ${operation.program}`;
+  return 'verb' in operation ? `${operation.kind} ${operation.verb}` : operation.kind;
 }
 
 /** The command that a summary suggests for this operation. */

@@ -3,6 +3,7 @@
 import type { WizardError } from '../src/base/errors.ts';
 import type { CaAnswer } from '../src/ca/existing/check-answer.ts';
 import type { EtcdSource } from '../src/etcd/packages.ts';
+import type { RunEnd } from '../src/frontends/run-types.ts';
 import type { ProfileStatus } from '../src/health/status.ts';
 import type { HealthSource } from '../src/health/types.ts';
 import type { RunEvent } from '../src/plan/events.ts';
@@ -77,7 +78,7 @@ export interface AuthorityProbe {
   lines: { state: 'ok' | 'note' | 'warn' | 'failed'; text: string; next: string[] }[];
 }
 
-export interface RunResult {
+export interface RunResult extends Pick<RunEnd, 'undone' | 'meetsProfile' | 'isResumed'> {
   /** `declined`: the user did not accept the plan. `waiting`: an external CA has yet to sign certificates. */
   outcome: 'healthy' | 'saved' | 'removed' | 'nothing-to-do' | 'declined' | 'waiting' | 'failed' | 'interrupted';
   /** Printed after the app has closed: what was done and what to do next. */

@@ -44,5 +44,6 @@ export const startRun =
 async function withTimer(services: AppServices, name: string, result: RunResult): Promise<RunResult> {
   if (result.outcome !== 'healthy') return result;
   const { lines, problem } = await services.setUpTimer(name);
-  return { ...result, summary: [...result.summary, '', ...lines], timerProblem: problem };
+  const undone = problem === undefined ? result.undone : [...(result.undone ?? []), 'renewal-timer'];
+  return { ...result, summary: [...result.summary, '', ...lines], timerProblem: problem, undone };
 }

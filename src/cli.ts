@@ -17,6 +17,7 @@ import { isWindows } from './base/system.ts';
 import { VERSION } from './base/version.ts';
 import { VAULT_VARIABLE } from './ca/vault/secrets.ts';
 import type { CommandIo, GlobalFlags, Secrets } from './frontends/io.ts';
+import { Outcomes } from './frontends/outcomes.ts';
 import { writeBetweenPrompts } from './frontends/plain/held-output.ts';
 import { AcceptedSecrets } from './hosts/prompter.ts';
 import { controllerPaths, expandHome } from './state/paths.ts';
@@ -75,6 +76,7 @@ export async function runCommandLine({ argv, environment, ...streams }: Invocati
   delete environment.NODE_TLS_REJECT_UNAUTHORIZED;
   setCommandNames((await import('./commands/names.ts')).COMMAND_NAMES);
   const { FEATURE_HOOKS } = await import('./features/index.ts');
+  const outcomes = new Outcomes();
   const makeIo = (flags: GlobalFlags): CommandIo => ({
     ...streams,
     out: createPrinter(stdout, flags),
@@ -84,6 +86,7 @@ export async function runCommandLine({ argv, environment, ...streams }: Invocati
     flags,
     paths: controllerPaths(environment),
     interactive: stdin.isTTY === true && stdout.isTTY === true,
+    outcomes,
     who: getLockOwner(),
     features: FEATURE_HOOKS,
     runCommand: async (args, io) => (await import('./commands/program.ts')).runProgram(args, () => io ?? makeIo(flags)),
@@ -93,8 +96,11 @@ export async function runCommandLine({ argv, environment, ...streams }: Invocati
     program: isSea() ? [process.execPath] : process.argv.slice(0, 2),
   });
   try {
-    if (argv.length === 0) return await (await import('./commands/app/run.ts')).runApp(makeIo(NO_FLAGS));
-    return await (await import('./commands/program.ts')).runProgram(argv, makeIo);
+    const ownCode =
+      argv.length === 0
+        ? await (await import('./commands/app/run.ts')).runApp(makeIo(NO_FLAGS))
+        : await (await import('./commands/program.ts')).runProgram(argv, makeIo);
+    return outcomes.getExitCode(ownCode);
   } catch (thrown) {
     return await reportError(thrown, makeIo(readErrorFlags(argv)));
   }

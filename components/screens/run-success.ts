@@ -22,15 +22,16 @@ export const listOffered = (steps: readonly NextStep[], { outcome, timerProblem 
 /** @param next replaces the details of the summary, which are printed in the terminal later */
 export function renderSuccess(
   view: RunView,
-  { summary, timerProblem }: RunResult,
+  { summary, timerProblem, undone }: RunResult,
   next: readonly NextStep[],
   keys?: ReadonlyMap<string, Binding>,
 ): Rows {
   const [headline, ...details] = summary;
   // A run started by a CLI command has no summary here: the command prints it after the screen has closed.
   if (headline === undefined) return renderRunBody(view);
+  const [mark, role] = undone?.length ? (['▲', 'warn'] as const) : (['✓', 'ok'] as const);
   return [
-    paragraph(headline, view.cells - 2, { indent: 1, mark: '✓' }).map((each) => line(bold(toText(each), 'ok'))),
+    paragraph(headline, view.cells - 2, { indent: 1, mark }).map((each) => line(bold(toText(each), role))),
     next.length > 0 && timerProblem !== undefined && notice('warn', timerProblem, view.cells - 2),
     next.length > 0
       ? [BLANK, next.map(({ key, title }) => line('   ', accent(key), '  ', title))]

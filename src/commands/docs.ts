@@ -15,7 +15,7 @@ interface Entry {
 
 const AS_REPLAY = 'Same as `replay`';
 const AS_DOCTOR = 'Same as `doctor`';
-const SKIPS_HOSTS = '0, 4 a host was skipped';
+const SKIPS_HOSTS = '0, 4 a member or a client’s host was missed';
 const DRY_RUN_AS_PLAN = 'with `--dry-run`, same as `plan`';
 
 const HANDOFF: Entry = {
@@ -24,18 +24,21 @@ const HANDOFF: Entry = {
 };
 
 const ENTRIES: Record<string, Entry> = {
-  new: { codes: '0, 65 invalid answers; after a failed run, same as `replay`', page: 'answers.md' },
+  new: {
+    codes: 'Same as `replay`; 4 also if the chosen renewal timer is not set up; 65 invalid answers',
+    page: 'answers.md',
+  },
   try: { codes: '0, 1', modes: { '--fault': { codes: '0, 1; with `--once` or `--fix`, same as `doctor`' } } },
   plan: { codes: '0 the profile is met, 2 it is not, 1 a replay would stop', page: 'replay.md' },
   replay: {
-    codes: `0, 1 failed, 4 partly applied, or waiting for an external CA; ${DRY_RUN_AS_PLAN}`,
+    codes: `0, 1 failed, 4 part of the work is not done, or waiting for an external CA; ${DRY_RUN_AS_PLAN}`,
     page: 'replay.md',
   },
   adopt: { codes: '0, 1 cannot be adopted', page: 'adopt.md' },
   health: { codes: '0 healthy, 3 degraded, 1 no quorum, 6 unknown', page: 'dashboard.md' },
   shell: { codes: '0' },
   doctor: {
-    codes: '0 no findings, 5 findings',
+    codes: '0 no findings, 5 findings, 6 could not check',
     page: 'doctor.md',
     modes: {
       '--fix': {
@@ -68,8 +71,11 @@ const ENTRIES: Record<string, Entry> = {
   'certs requests': { codes: '0', page: 'certificates.md#use-an-external-ca' },
   'certs import': { codes: '0, 65 unusable file', page: 'certificates.md#use-an-external-ca' },
   'certs export': { codes: '0' },
-  'certs revoke': { codes: '0', page: 'certificates.md#revoke-a-client' },
-  'certs rotate-ca': { codes: SKIPS_HOSTS, page: 'certificates.md#replace-the-ca' },
+  'certs revoke': { codes: AS_REPLAY, page: 'certificates.md#revoke-a-client' },
+  'certs rotate-ca': {
+    codes: `${SKIPS_HOSTS}, or a thief may still have a login or a member`,
+    page: 'certificates.md#replace-the-ca',
+  },
   'handoff etcdctl': HANDOFF,
   'handoff kubeadm': HANDOFF,
   'handoff k3s': HANDOFF,
@@ -102,7 +108,7 @@ const ENTRIES: Record<string, Entry> = {
   'member remove': { codes: AS_REPLAY, page: 'members.md' },
   'member replace': { codes: AS_REPLAY, page: 'members.md' },
   'member update': { codes: AS_REPLAY, page: 'members.md#new-ip-addresses' },
-  'snapshot save': { codes: '0', page: 'snapshots.md#take-a-snapshot' },
+  'snapshot save': { codes: '0, 4 saved without quorum', page: 'snapshots.md#take-a-snapshot' },
   'snapshot schedule': { codes: AS_REPLAY, page: 'snapshots.md#scheduled-backups' },
   'snapshot list': { codes: '0, 6 host unreachable, 65 no schedule', page: 'snapshots.md#find-a-backup' },
   'snapshot show': { codes: '0, 65 not a snapshot', page: 'snapshots.md#browse-a-snapshot' },

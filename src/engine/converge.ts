@@ -9,6 +9,7 @@ import type { HostFacts } from '../base/facts.ts';
 import { formatStamp } from '../base/format.ts';
 import type { Transport } from '../hosts/transport.ts';
 import { listNeededEdits } from '../plan/applied/needed-edits.ts';
+import type { PreflightFinding } from '../plan/finding.ts';
 import type { PlanInput } from '../plan/input.ts';
 import { type Difference, withoutOverlapping } from '../profile/differences.ts';
 import { addProgress, markRetry } from './failures.ts';
@@ -22,6 +23,12 @@ import { findWaitingEdits, withoutWaitingEdits } from './scope.ts';
 import { listUndone } from './undone.ts';
 
 export type { ConvergeResult };
+
+declare module './phases.ts' {
+  interface ConvergeResult {
+    missed?: PreflightFinding[];
+  }
+}
 
 /**
  * @returns `declined` also after a dry run
@@ -111,13 +118,15 @@ async function planAndRun(givenOptions: ConvergeOptions, connections: Connection
     const planNow: PlanNow = async (locks) => unusedPlans.pop() ?? planner(locks);
     const members = pickMembers(options.profile, transports);
     const result = await runPhases({ options, transports, members, source: caSource, planNow, stamp });
-    if (result.outcome === 'waiting' || result.outcome === 'declined') return result;
-    const undone = listUndone(options.operation, result.plan, options.clients?.warnings);
-    if (result.plan.skipped) return { ...result, undone, skipped: result.plan.skipped.hosts };
+    if (result.outcome === 'waiting') return result;
+    const missed = listUndone(options.operation, result.plan, options.clients?.warnings);
+    if (missed.length > 0) result.missed = missed;
+    if (result.outcome === 'declined') return result;
+    if (result.plan.skipped) return { ...result, skipped: result.plan.skipped.hosts };
     // The hosts' healthy state is saved as a baseline for the doctor. After changes, `runPhases` has done that. Without
     // changes, the facts that were read for the plan still hold. A cluster that is taken down (`removal`) gets none.
     if (result.outcome === 'nothing-to-do' && !result.plan.removal) await recordHealthy(options, facts);
-    return undone.length > 0 ? { ...result, undone } : result;
+    return result;
   } finally {
     await caSource.close().finally(() => options.clients?.close());
   }

@@ -2,7 +2,7 @@
 
 import { unique } from '../base/unique.ts';
 import { isRenewal, isRepair } from '../plan/allowed.ts';
-import { listUnmet, type PreflightFinding } from '../plan/finding.ts';
+import type { PreflightFinding } from '../plan/finding.ts';
 import { HOST_SKIPPED } from '../plan/skipped-hosts.ts';
 import type { Plan } from '../plan/types.ts';
 import { ALL_FIELDS } from '../profile/owned-fields.ts';
@@ -19,14 +19,17 @@ const changesClientFiles = (operation: Operation, { actions }: Plan): boolean =>
   actions.some(({ kind }) => kind === 'issue-client' || kind === 'import-client' || kind === 'rotate-ca');
 
 /**
- * The ids of the warnings about work that the run was asked for and has left undone. An operation is not blamed for
+ * The warnings about work that the run was asked for and has left undone. An operation is not blamed for
  * other parts of the profile that are not in effect.
  * @param lateWarnings those that arose while the plan was applied
  */
-export function listUndone(operation: Operation, plan: Plan, lateWarnings: readonly PreflightFinding[] = []): string[] {
-  const findings = [...plan.findings, ...lateWarnings];
+export function listUndone(
+  operation: Operation,
+  plan: Plan,
+  lateWarnings: readonly PreflightFinding[] = [],
+): PreflightFinding[] {
+  const findings = unique([...plan.findings, ...lateWarnings]);
   const isAskedFor = ({ id }: PreflightFinding) =>
     appliesWholeProfile(operation) || (id === 'client-outdated' && changesClientFiles(operation, plan));
-  const missed = [...findings.filter(({ isUndone }) => isUndone), ...listUnmet({ findings }).filter(isAskedFor)];
-  return unique([...(plan.skipped ? [HOST_SKIPPED] : []), ...missed.map(({ id }) => id)]);
+  return findings.filter((each) => each.isUndone || each.id === HOST_SKIPPED || (each.isUnmet && isAskedFor(each)));
 }

@@ -13,6 +13,7 @@ import type { JournalKinds } from '../plan/journal-kinds.ts';
 import type { Profile, ProfileHost } from '../profile/schema.ts';
 import type { ClusterState } from '../state/cluster.ts';
 import type { ControllerPaths } from '../state/paths.ts';
+import type { Outcomes } from './outcomes.ts';
 import type { RunEnd } from './run-types.ts';
 
 export interface GlobalFlags {
@@ -117,6 +118,8 @@ export interface CommandIo {
   explainInApp?(text: string, profile: string | undefined): Promise<number>;
   /** Set for a command that runs inside the app, whose run screen shows its events and prompts. */
   appRun?: RunContext & { onEnd(end: RunEnd): void };
+  /** Collects the results of the runs, which decide the exit code. */
+  outcomes?: Outcomes;
   /** Identifies the owner of a lock on a host to other users. */
   who: { user: string; pid: number };
   features?: FeatureHooks;

@@ -9,6 +9,8 @@ import type { CommandIo } from './io.ts';
 import type { createPlainInteraction } from './plain/interaction.ts';
 import type { RunEnd, StartRun } from './run-types.ts';
 
+type Finished = Extract<RunEvent, { type: 'finished' }>;
+
 /** Requires an interactive, capable terminal, and neither --plain nor --json. */
 export async function canUseInk(io: CommandIo): Promise<boolean> {
   if (io.flags.json || io.flags.plain || !io.interactive) return false;
@@ -17,7 +19,8 @@ export async function canUseInk(io: CommandIo): Promise<boolean> {
 }
 
 /**
- * Runs `start` with the appropriate front end and writes its events to the log file, if any.
+ * Runs `start` with the appropriate front end, writes its events to the log file, if any, and records its result for
+ * the exit code.
  * @throws the run's error, after the front end has closed
  */
 export async function runWithFrontend(io: CommandIo, title: string, start: StartRun): Promise<RunEnd> {
@@ -37,19 +40,20 @@ export async function runWithFrontend(io: CommandIo, title: string, start: Start
       log?.event(event);
       emit(event);
     };
-    const finish = (
-      outcome: Extract<RunEvent, { type: 'finished' }>['outcome'],
-      summary: string[],
-      skipped?: string[],
-    ) => record({ type: 'finished', outcome, elapsedMs: Math.round(performance.now() - startedAt), summary, skipped });
+    const finish = ({ outcome, summary, skipped, undone }: Omit<Finished, 'type' | 'elapsedMs'>) => {
+      const elapsedMs = Math.round(performance.now() - startedAt);
+      record({ type: 'finished', outcome, elapsedMs, summary, skipped, undone });
+    };
     try {
       const end = await start({ ...run, emit: record });
-      finish(end.outcome, end.summary, end.skipped);
+      io.outcomes?.record(title, end);
+      finish(end);
       return end;
     } catch (thrown) {
       const error = asWizardError(thrown);
       log?.error(error);
-      finish(getFailureOutcome(error), []);
+      io.outcomes?.record(title, error);
+      finish({ outcome: getFailureOutcome(error), summary: [] });
       throw thrown;
     }
   };
@@ -59,7 +63,7 @@ export async function runWithFrontend(io: CommandIo, title: string, start: Start
       runWithLog({ ...run, interaction: answerFromFlags(io, run.interaction) }),
     );
     const { markHeadline } = await import('./text.ts');
-    for (const line of end.outcome === 'declined' ? end.summary : markHeadline(end.summary)) io.out(cleanLine(line));
+    for (const line of end.outcome === 'declined' ? end.summary : markHeadline(end)) io.out(cleanLine(line));
     return end;
   }
   const { createEventPrinter } = await import('./event-printer.ts');

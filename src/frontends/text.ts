@@ -104,15 +104,18 @@ function describeEvent(event: RunEvent, titles: ReadonlyMap<string, string>, ver
   }
 }
 
-function formatEnd({ outcome, elapsedMs, summary }: Finished): string[] {
+function formatEnd({ outcome, elapsedMs, summary, undone }: Finished): string[] {
   // The summary of a declined run says itself what was or was not changed.
   if (outcome === 'declined' && summary.length > 0) return [t`· declined`, ...summary];
   const status = OUTCOMES[outcome]?.replace('%', formatDuration(elapsedMs));
-  return status === undefined ? markHeadline(summary) : [status, ...summary];
+  return status === undefined ? markHeadline({ summary, undone }) : [status, ...summary];
 }
 
 /** The summary of a successful run. */
-export const markHeadline = ([headline = t`Done.`, ...rest]: readonly string[]): string[] => [`✓ ${headline}`, ...rest];
+export function markHeadline({ summary, undone }: Pick<Finished, 'summary' | 'undone'>): string[] {
+  const [headline = t`Done.`, ...details] = summary;
+  return [`${undone?.length ? '▲' : '✓'} ${headline}`, ...details];
+}
 
 export function formatHealth(health: ClusterHealth): string[] {
   const rows = health.members.map((member) => toHealthRow(member, health));

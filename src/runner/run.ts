@@ -6,12 +6,14 @@ import { quote } from '../base/quote.ts';
 import { unique } from '../base/unique.ts';
 import type { ConvergeResult } from '../engine/converge.ts';
 import { type Operation, REPLAY } from '../engine/options.ts';
+import { appliesWholeProfile } from '../engine/undone.ts';
 import { formatJsonLine } from '../frontends/headless.ts';
 import type { CommandIo } from '../frontends/io.ts';
 import { openLogFile } from '../frontends/log-file.ts';
+import type { ReplayCompletes } from '../frontends/outcomes.ts';
 import { createInteraction, runWithFrontend, shortenPreflightError } from '../frontends/run.ts';
 import type { RunEnd } from '../frontends/run-types.ts';
-import { isRenewal } from '../plan/allowed.ts';
+import { isRenewal, isRepair, isUpgrade } from '../plan/allowed.ts';
 import { hasUnappliedFields } from '../plan/applied/keep-settings.ts';
 import type { ControllerState } from '../plan/controller-state.ts';
 import type { Emit } from '../plan/events.ts';
@@ -42,14 +44,17 @@ export async function startRequest(
   let lastFinished: Pick<RunEnd, 'undone' | 'meetsProfile'> = {};
   const converge: Converge = async (actualRequest, actualRun) => {
     const { operation = REPLAY } = actualRequest;
+    io.outcomes?.setReplayCompletes(whenReplayCompletes(operation));
     const result = await convergeOverSsh(io, actualRequest, access, withTypedFlags(io, actualRun));
     if (result.outcome !== 'declined')
-      lastFinished = { undone: result.undone, meetsProfile: meetsProfile(operation, result) };
+      lastFinished = { undone: result.missed?.map(({ id }) => id), meetsProfile: meetsProfile(operation, result) };
     return actualRequest.operation?.journal?.kind === 'renewal' ? withCaExpiryWarning(result) : result;
   };
   // The run itself reports a damaged state.
   const before = await new ClusterState(io.paths.state, request.profile.profile.name).read().catch(() => undefined);
   const ownEnd = await (request.around?.(converge, run) ?? converge(request, run));
+  // A replay cannot do what the wrapper itself has left undone.
+  if (ownEnd.undone?.length) io.outcomes?.setReplayCompletes('never');
   const undone = unique([...(lastFinished.undone ?? []), ...(ownEnd.undone ?? [])]);
   const end: RunEnd = { ...ownEnd, ...lastFinished, undone: undone.length > 0 ? undone : undefined };
   const advice = end.outcome === 'healthy' ? await adviseNewRecoveryKit(io, request, before) : undefined;
@@ -57,6 +62,12 @@ export async function startRequest(
   if (advice === undefined || end.summary.some((line) => line.includes(' --with-state'))) return end;
   const { text, command } = advice;
   return { ...end, summary: [...end.summary, '', text, `  ${command}`] };
+}
+
+function whenReplayCompletes(operation: Operation): ReplayCompletes {
+  if (appliesWholeProfile(operation) || isRepair(operation)) return 'always';
+  // A failed upgrade is rolled back, and the hosts then match the profile with the old version.
+  return isUpgrade(operation) ? 'never' : 'once-begun';
 }
 
 /** An operation with a plan of its own, such as a restart, does not compare the hosts with the profile. */
@@ -117,15 +128,15 @@ async function adviseNewRecoveryKit(
 export const performRequest = (io: CommandIo, request: OperationRequest, access: AccessOptions): Promise<RunEnd> =>
   runWithFrontend(io, request.profile.profile.name, (run) => startRequest(io, request, access, run));
 
-/** With `--dry-run` only its plan is shown. @returns the exit code */
+/** With `--dry-run` only its plan is shown. @returns the code of that plan, or else 0: `Outcomes` has the run's result */
 export async function runRequest(
   io: CommandIo,
   request: OperationRequest,
   options: AccessOptions & { dryRun?: boolean },
 ): Promise<number> {
   if (options.dryRun) return planRequest(io, request, options);
-  const { undone } = await performRequest(io, request, options);
-  return undone ? EXIT.partly : EXIT.ok;
+  await performRequest(io, request, options);
+  return EXIT.ok;
 }
 
 /**

@@ -3,20 +3,26 @@ import { ExitMessages } from '../../components/exit-messages.ts';
 import type { AppOperation } from '../../components/operations.ts';
 import type { RunResult } from '../../components/services.ts';
 import { WizardError } from '../../src/base/errors.ts';
+import { Outcomes } from '../../src/frontends/outcomes.ts';
 
 it.each<[RunResult['outcome'][], number]>([
   [['failed'], 4],
   [['failed', 'declined'], 4],
   [['failed', 'healthy'], 0],
-  [['interrupted'], 0],
+  [['interrupted'], 4],
 ])('ends a setup whose runs were %j with %i', (outcomes, code) => {
-  const messages = new ExitMessages();
+  const results = new Outcomes();
+  const messages = new ExitMessages(results);
   const error = new WizardError('partly-applied', 'It broke.');
   for (const outcome of outcomes) messages.addResult('lab', undefined, { outcome, summary: [], error }, true);
-  expect(messages.getExitCode()).toBe(code);
+  expect(results.getExitCode()).toBe(code);
 });
 
-const REFUSAL: RunResult = { outcome: 'failed', summary: ['Port 2379 is in use.'] };
+const REFUSAL: RunResult = {
+  outcome: 'failed',
+  summary: ['Port 2379 is in use.'],
+  error: new WizardError('preflight', 'Stopped.'),
+};
 const DECLINED: RunResult = { outcome: 'declined', summary: [] };
 
 it.each<[string, AppOperation | undefined, number]>([
@@ -24,16 +30,18 @@ it.each<[string, AppOperation | undefined, number]>([
   ['the same setup with other settings', { kind: 'settings', apply: (file) => file }, 0],
   ['another operation', { kind: 'uninstall' }, 1],
 ])('after a refusal and a declined plan of %s, ends with the right code', (_title, operation, code) => {
-  const messages = new ExitMessages();
+  const results = new Outcomes();
+  const messages = new ExitMessages(results);
   messages.addResult('lab', undefined, REFUSAL, false);
   messages.addResult('lab', operation, DECLINED, false);
-  expect(messages.getExitCode()).toBe(code);
+  expect(results.getExitCode()).toBe(code);
 });
 
 it('still fails if hosts were changed before a refusal and a declined plan', () => {
-  const messages = new ExitMessages();
+  const results = new Outcomes();
+  const messages = new ExitMessages(results);
   messages.addResult('lab', undefined, { outcome: 'failed', summary: ['pi2 did not start.'] }, true);
   messages.addResult('lab', undefined, REFUSAL, false);
   messages.addResult('lab', undefined, DECLINED, false);
-  expect(messages.getExitCode()).toBe(1);
+  expect(results.getExitCode()).toBe(1);
 });

@@ -1,4 +1,5 @@
 /** The app's report on a tested client, with the repairs that it offers. */
+
 import type {
   DoctorJob,
   DoctorReport,
@@ -18,6 +19,7 @@ import type { InspectOptions } from '../doctor/inspect.ts';
 import { describeLeftEdits, type LeftEdits } from '../doctor/left-edits.ts';
 import type { ClientRepairResult } from '../doctor/repair-client.ts';
 import { buildReport, prependNotes, toReport } from './doctor-report.ts';
+import { recordRepair } from './record-repair.ts';
 
 /**
  * Derives the options of an inspection from a job: one task of the app, with its prompts, progress and abort signal.
@@ -123,6 +125,7 @@ class ClientRepairs {
 
   #describeEnd(target: ClientTarget, { outcome, after, notes, undoId }: ClientRepairResult): RepairEnd {
     const report = prependNotes(this.describe(after), notes);
+    recordRepair(this.#io, { outcome, report });
     return { outcome, report: { ...report, undo: undoId === undefined ? undefined : this.#offerUndo(target, undoId) } };
   }
 
@@ -134,6 +137,7 @@ class ClientRepairs {
       const options = this.#toOptions(job);
       const { outcome, notes } = await undoRepair(io, await openRecord(io, id), options, job);
       const report = prependNotes(this.describe(await inspectClient(io, target, options)), notes);
+      recordRepair(io, { outcome, report });
       const isNothingLeftToUndo = outcome === 'undone' || outcome === 'nothing';
       return { outcome, report: { ...report, undo: isNothingLeftToUndo ? undefined : { id, run } } };
     };

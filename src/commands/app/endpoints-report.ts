@@ -15,6 +15,7 @@ import type { EndpointOptions } from '../doctor/options.ts';
 import { findOtherLogins } from '../doctor/other-members.ts';
 import { dropProfileCommands } from '../doctor/report.ts';
 import { buildReport, evaluateMembers, prependNotes, toReport } from './doctor-report.ts';
+import { recordRepair } from './record-repair.ts';
 
 /**
  * Derives the options of an inspection from a job: one task of the app, with its prompts, progress and abort signal.
@@ -91,6 +92,7 @@ async function repair(
   const keys = newCa === undefined ? caKey : [...caKey, (await import('../doctor/ca-keys.ts')).locateNewKey(newCa)];
   // Once nothing is left to repair, the user is offered to adopt the cluster: to manage it with a profile.
   const isAdoptable = outcome === 'repaired' && report.repair === undefined && canAdopt(after.evidence);
+  recordRepair(io, { outcome, report });
   return {
     outcome,
     report: {
@@ -112,6 +114,7 @@ const createUndo = (io: CommandIo, id: string, toOptions: ToOptions): NonNullabl
     ]);
     const { outcome, after, notes, given } = await undoRepair(io, await openRecord(io, id), toOptions(job), job);
     const report = prependNotes(buildEndpointsReport(io, given, after, toOptions), notes);
+    recordRepair(io, { outcome, report });
     const isNothingLeftToUndo = outcome === 'undone' || outcome === 'nothing';
     return { outcome, report: { ...report, undo: isNothingLeftToUndo ? undefined : createUndo(io, id, toOptions) } };
   },

@@ -31,7 +31,7 @@ export async function openMenu(io: CommandIo): Promise<boolean> {
   const tools: AppTools = { io, services: createAppServices(io), prompter: createPrompter(io) };
   try {
     tools.prompter.print(t`etcd-wizard ${io.version}: TLS-secured etcd on your own hosts`);
-    return await runMenu(tools.prompter, { title: t`What next?`, entries: () => listHomeEntries(tools) });
+    return await runMenu(tools.prompter, { title: t`What next?`, entries: () => listHomeEntries(tools) }, io.outcomes);
   } finally {
     await tools.services.waitForCleanup();
     tools.prompter.close();

@@ -13,11 +13,11 @@ import { createAppServices } from './services.ts';
 
 /**
  * Opens the app at a screen. Prints the app's exit messages after it has closed.
- * @returns 0, 130 when a signal ended it, or the code of a setup that failed. @throws the error that kept `try` from starting
+ * @returns 0, or 130 when a signal ended it. @throws the error that kept `try` from starting
  */
 export async function openAppAt(io: CommandIo, start: StartAt): Promise<number> {
   const services = createAppServices(io);
-  const messages = new ExitMessages();
+  const messages = new ExitMessages(io.outcomes);
   let exitReport = await openApp(services, io, start, messages);
   while (exitReport.aside !== undefined && !io.signal.aborted) {
     // When the app closed, it called `unref` on stdin, which would let Node exit while waiting for input.
@@ -37,9 +37,7 @@ export async function openAppAt(io: CommandIo, start: StartAt): Promise<number> 
       for (const line of (await import('../../frontends/text.ts')).formatError(asWizardError(each.error))) io.out(line);
   }
   if (sandboxStartFailure !== undefined) throw sandboxStartFailure.error;
-  if (io.signal.aborted) return EXIT.interrupted;
-  // Only `new` exits with the code of its run. Otherwise the app is a session of many tasks.
-  return start.start === 'new' ? messages.getExitCode() : EXIT.ok;
+  return io.signal.aborted ? EXIT.interrupted : EXIT.ok;
 }
 
 /** Runs a program that needs the terminal, and adds its error to `messages`. @returns where the app opens again */

@@ -28,7 +28,11 @@ import {
 export async function openDoctorMenu(io: CommandIo): Promise<boolean> {
   const tools = { io, services: createAppServices(io), prompter: createPrompter(io) };
   try {
-    return await runMenu(tools.prompter, { title: t`Troubleshoot`, entries: () => listDoctorEntries(tools) });
+    return await runMenu(
+      tools.prompter,
+      { title: t`Troubleshoot`, entries: () => listDoctorEntries(tools) },
+      io.outcomes,
+    );
   } finally {
     tools.prompter.close();
   }

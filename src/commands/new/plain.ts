@@ -86,7 +86,10 @@ export async function runPlainWizard(
 /** Installs the timer with which this computer renews the certificates. */
 export async function setUpTimer(io: CommandIo, name: string, access: AccessOptions): Promise<void> {
   const { setUpChosenTimer } = await import('../../features/certs/timer.ts');
-  for (const line of (await setUpChosenTimer(io, name, access)).lines) io.err(line);
+  const { lines, problem } = await setUpChosenTimer(io, name, access);
+  for (const line of lines) io.err(line);
+  if (problem !== undefined)
+    io.outcomes?.record(name, { outcome: 'healthy', summary: lines, undone: ['renewal-timer'] });
 }
 
 /**

@@ -101,6 +101,7 @@ async function runRotation(originalIo: CommandIo, target: Target, options: Rotat
     const precautions = await (await import('./theft/run.ts')).shutOutThief(io, name, options, hasTakenPrecautions);
     io = precautions.io;
     newCa.advice = precautions.advice;
+    newCa.isThiefOut = !precautions.isThiefIn;
   } else if (options.lost) newCa.advice = adviseKit(name);
   // Without --all-phases, only the plain-text interface goes on to the next phase, because it keeps one phase's result
   // visible above the next plan.

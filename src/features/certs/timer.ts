@@ -114,6 +114,7 @@ async function installTimer(io: CommandIo, prepared: Awaited<ReturnType<typeof p
   const { scheduler, job, unreachable: hosts } = prepared;
   await writeLauncher(io);
   await scheduler.install(job);
+  io.outcomes?.markDone(job.cluster, 'renewal-timer');
   // The runs of an earlier timer say nothing about this one.
   const state = new ClusterState(io.paths.state, job.cluster);
   await removeTimerRecord(state);

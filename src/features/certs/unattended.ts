@@ -6,6 +6,8 @@ import { EXIT, WizardError } from '../../base/errors.ts';
 import { formatCount, formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
+import { unique } from '../../base/unique.ts';
+import type { ConvergeResult } from '../../engine/converge.ts';
 import { formatJsonLine } from '../../frontends/headless.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { openLogFile } from '../../frontends/log-file.ts';
@@ -13,8 +15,8 @@ import { inspectCertificates } from '../../pki/certificate.ts';
 import type { ControllerState } from '../../plan/controller-state.ts';
 import type { Emit } from '../../plan/events.ts';
 import type { ExpiryRow } from '../../plan/expiry-table.ts';
+import type { PreflightFinding } from '../../plan/finding.ts';
 import { chainsTo } from '../../plan/leaves.ts';
-import { HOST_SKIPPED } from '../../plan/skipped-hosts.ts';
 import type { Plan } from '../../plan/types.ts';
 import { inspectChain } from '../../plan/view.ts';
 import { openProfile } from '../../profile/store.ts';
@@ -32,7 +34,7 @@ import { type TextfileOptions, updateTextfile } from './textfile.ts';
 const MIN_CA_DAYS_LEFT = 30;
 
 /** Findings that need the user's attention. They are printed, because an unattended run shows no plan. */
-const PRINTED_FINDINGS = ['client-outdated', 'client-restart', 'ca-ends-early', 'short-lived'];
+const PRINTED_FINDINGS = ['client-restart', 'ca-ends-early', 'short-lived'];
 
 type TimerRun = LoginTarget & { access: TextfileOptions };
 
@@ -76,13 +78,13 @@ async function renewIfDue(io: CommandIo, { name, loaded: { profile }, access }: 
   const isOutdated = (row: ExpiryRow) => row.state !== 'fine' || isOfFormerCa(row, known);
   // A "copy" is a client's certificate as installed on one of that client's hosts.
   const isDue = leaves.some(isOutdated) || (await hasOutdatedCopies(profile, records));
-  const plan = isDue && !isNotSetUp ? await renewDue(io, name, access) : undefined;
+  const { plan, missed = [] } = isDue && !isNotSetUp ? await renewDue(io, name, access) : {};
   const renewed = plan === undefined ? [] : listRenewed(plan);
   if (io.flags.json) io.out(formatJsonLine({ renewed }));
   else if (renewed.length > 0) io.out(t`${cluster}: renewed the certificates of ${formatList(renewed)}.`);
   await updateTextfile(io, name, access);
   assertCaLasts(rows, cluster, quote(name));
-  if (plan?.skipped) throw createSkippedError(plan, plan.skipped.hosts);
+  if (missed.length > 0) throw createSkippedError(cluster, missed);
   return !isNotSetUp;
 }
 
@@ -94,33 +96,33 @@ function isOfFormerCa({ info }: ExpiryRow, { ca, formerCas = [] }: ControllerSta
   return formerCas.some(hasSigned) && !Object.values(ca).some(({ certificatePem }) => hasSigned(certificatePem));
 }
 
-function createSkippedError({ cluster, findings }: Plan, hosts: readonly string[]): WizardError {
-  const skipped = findings.filter(({ id }) => id === HOST_SKIPPED);
+function createSkippedError(cluster: string, skipped: readonly PreflightFinding[]): WizardError {
+  const hosts = unique(skipped.flatMap((each) => each.hosts));
   return new WizardError('partly-applied', t`The renewal of ${cluster} skipped ${formatList(hosts)}.`, {
     why: skipped.map(({ what, why }) => `${what} ${why}`).join('\n'),
-    next: skipped.flatMap(({ remedy }) => remedy),
+    next: unique(skipped.flatMap(({ remedy }) => remedy)),
   });
 }
 
 const isCa = ({ certificate }: ExpiryRow): boolean => certificate.endsWith('CA');
 
-/** @returns the plan that was applied, which is empty if nothing is due on the hosts either */
-async function renewDue(io: CommandIo, name: string, access: AccessOptions): Promise<Plan> {
+/** @returns the plan that was applied, which is empty if nothing is due on the hosts either, and what it has missed */
+async function renewDue(io: CommandIo, name: string, access: AccessOptions): Promise<Partial<ConvergeResult>> {
   const log = openLogFile(io);
   const emit: Emit = (event) => log?.event(event);
   const interaction = await createTimerInteraction(io, name);
   const converge = async (dryRun: boolean) => {
     const operation = createRenewal(name, 'due');
     const request = { profile: await openProfile(io, name), profileName: name, operation, dryRun, isUnattended: true };
-    return (await convergeOverSsh(io, request, access, { interaction, emit, signal: io.signal })).plan;
+    return convergeOverSsh(io, request, access, { interaction, emit, signal: io.signal });
   };
   // A dry run comes first. Without changes, a real run would still verify the cluster, which is the task of `health`.
-  const plan = await converge(true);
-  const { actions, waiting, findings } = plan;
+  const dryRun = await converge(true);
+  const { actions, waiting, findings } = dryRun.plan;
   for (const { id, what, remedy } of findings)
     if (PRINTED_FINDINGS.includes(id)) for (const line of [what, ...remedy]) io.err(cleanLine(line));
   // `waiting`: the plan needs signatures from an external CA.
-  return actions.length > 0 || waiting ? converge(false) : plan;
+  return actions.length > 0 || waiting ? converge(false) : dryRun;
 }
 
 /** The names of the renewed members, and the renewed clients as "the client root". */

@@ -46,5 +46,5 @@ export async function resumeOperation(
   const end = ends.at(-1);
   if (end === undefined)
     throw new WizardError('state', unfinished.what, { next: [t`To continue:`, unfinished.command] });
-  return end;
+  return { ...end, isResumed: true };
 }

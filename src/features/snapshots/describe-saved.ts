@@ -51,3 +51,7 @@ export function describeDoubts(saved: SavedSnapshot): string[] {
     );
   return lines;
 }
+
+/** Without quorum, the file may lack writes that the cluster has acknowledged. */
+export const listUndone = ({ hasQuorum }: SavedSnapshot): string[] | undefined =>
+  hasQuorum ? undefined : ['no-quorum'];

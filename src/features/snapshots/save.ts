@@ -14,7 +14,7 @@ import type { RunContext } from '../../plan/interaction.ts';
 import { openProfile } from '../../profile/store.ts';
 import { canAsk, confirmAction } from '../../runner/confirm.ts';
 import { loadSecretFiles } from '../../runner/converge.ts';
-import { describeSaved } from './describe-saved.ts';
+import { describeSaved, listUndone } from './describe-saved.ts';
 import type { SavedSnapshot } from './file/save.ts';
 import { getSaveTarget, type SaveOptions, withSnapshotRun } from './save-run.ts';
 
@@ -41,7 +41,11 @@ export async function saveToFile(
     await runWithFrontend(io, loaded.profile.name, async (run) => {
       const { saved, warnings } = await takeKit(io, reference, { ...options, passphrase }, run);
       kit = { file: saved.file, warnings };
-      return { outcome: 'saved', summary: [t`Recovery kit saved.`, ...describeSaved(saved)] };
+      return {
+        outcome: 'saved',
+        summary: [t`Recovery kit saved.`, ...describeSaved(saved)],
+        undone: listUndone(saved),
+      };
     });
     await printKit(io, kit);
     return EXIT.ok;
@@ -81,6 +85,6 @@ export async function saveInto(
     const { takeSnapshot } = await import('./file/take.ts');
     const saved = await takeSnapshot(snapshotRun, transports, getSaveTarget(io, options));
     const summary = [t`Snapshot saved.`, ...describeSaved(saved, { profile: path, state: snapshotRun.state.folder })];
-    return { outcome: 'saved', saved, summary };
+    return { outcome: 'saved', saved, summary, undone: listUndone(saved) };
   });
 }

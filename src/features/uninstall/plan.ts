@@ -180,6 +180,7 @@ function planReleaseRemoval({ name, facts }: HostView): Action[] {
 const warnOfUnreachable = ({ input: { unreachable }, command, hosts }: ClusterView): Findings =>
   unreachable.map(({ host, reason, next, isWithheld }) =>
     (hosts.length === 0 ? stop : warn)('unreachable', [host], {
+      isUndone: true,
       what: t`${host} could not be reached and is left unchanged.`,
       why: reason,
       // `isWithheld`: no connection was tried, because the host may be stolen. `next` has the advice for that.

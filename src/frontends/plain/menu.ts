@@ -6,6 +6,7 @@ import { cleanLine } from '../../base/clean.ts';
 import { asWizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import type { ClusterHealth, HealthSource } from '../../health/types.ts';
+import type { Outcomes } from '../outcomes.ts';
 import { formatError, formatHealth } from '../text.ts';
 import { isInputEnded } from './lines.ts';
 import type { Prompter } from './prompter.ts';
@@ -38,40 +39,41 @@ const HELP = t`Type a number or name, or press Enter for the default in [ ]. < g
  * @returns false if the input had ended before the first choice
  * @throws WizardError `interrupted`; `no-terminal` when the input ends during a prompt
  */
-export async function runMenu(prompter: Prompter, menu: Menu): Promise<boolean> {
-  const session = { hasChosen: false };
-  return (await showMenu(prompter, menu, 'quit', session)) === 'left' || session.hasChosen;
+export async function runMenu(prompter: Prompter, menu: Menu, outcomes?: Outcomes): Promise<boolean> {
+  const session = { hasChosen: false, outcomes };
+  return (await showMenu(prompter, menu, [], session)) === 'left' || session.hasChosen;
+}
+
+interface Session {
+  hasChosen: boolean;
+  outcomes?: Outcomes | undefined;
 }
 
 /** `left`: the user left this menu. `ended`: there is no more input, so every menu closes. */
 type MenuEnd = 'left' | 'ended';
 
-/** Shows the menu and opens the chosen entries, until the user leaves it. */
-async function showMenu(
-  prompter: Prompter,
-  menu: Menu,
-  leave: 'quit' | 'back',
-  session: { hasChosen: boolean },
-): Promise<MenuEnd> {
+/** Shows the menu and opens the chosen entries, until the user leaves it. @param path the entries that led to it */
+async function showMenu(prompter: Prompter, menu: Menu, path: readonly string[], session: Session): Promise<MenuEnd> {
+  const isRoot = path.length === 0;
   let entries = await menu.entries();
   // Whether the entries are already on the screen, so that only the prompt is printed.
   let isListed = false;
   while (entries.length > 0) {
     if (!isListed) prompter.print('', menu.title);
-    const choices = [...entries.map(toChoice), { value: BACK, label: leave === 'quit' ? t`quit` : t`back` }];
+    const choices = [...entries.map(toChoice), { value: BACK, label: isRoot ? t`quit` : t`back` }];
     const picked = await undefinedAtEnd(prompter.choose(t`Number`, choices, choices[0]?.value ?? BACK, isListed));
     if (picked === undefined) return 'ended';
     session.hasChosen = true;
     if (picked === BACK) return 'left';
     const entry = entries.find(({ label, name = label }) => name === picked);
     if (entry === undefined) {
-      if (leave === 'quit' && /^(q|quit|exit)$/i.test(picked)) return 'left';
+      if (isRoot && /^(q|quit|exit)$/i.test(picked)) return 'left';
       // "?" lists the entries again. Any other unknown answer gets the help.
       isListed = picked !== '?';
       if (isListed) prompter.printText(`✗ ${HELP}`);
       continue;
     }
-    if ((await openEntry(prompter, entry, session)) === 'ended') return 'ended';
+    if ((await openEntry(prompter, entry, [...path, picked], session)) === 'ended') return 'ended';
     isListed = menu.isListedOnce === true;
     if (isListed) prompter.print('', t`${menu.title} (? shows the list again)`);
     entries = await menu.entries();
@@ -96,17 +98,18 @@ const undefinedAtEnd = (answer: Promise<string>): Promise<string | undefined> =>
 async function openEntry(
   prompter: Prompter,
   { run, menu }: Pick<PlainMenuEntry, 'run' | 'menu'>,
-  session = { hasChosen: true },
+  path: readonly string[],
+  session: Session = { hasChosen: true },
 ): Promise<MenuEnd> {
   try {
-    await run?.();
+    if (run) await (session.outcomes?.trackTask(path.join('/'), run) ?? run());
   } catch (thrown) {
     const error = asWizardError(thrown);
     if (error.code === 'interrupted' || isInputEnded(thrown)) throw thrown;
     prompter.print('', ...formatError(error, prompter.cells));
     return 'left';
   }
-  return menu === undefined ? 'left' : showMenu(prompter, menu, 'back', session);
+  return menu === undefined ? 'left' : showMenu(prompter, menu, path, session);
 }
 
 /**
@@ -139,7 +142,7 @@ export async function runHealthPrompt(
       const member = health.members.find(({ name }) => name === typed);
       if (member !== undefined) printMember(member);
       else if (typed === 'd' && diagnose !== undefined) {
-        if ((await openEntry(prompter, diagnose)) === 'ended') return;
+        if ((await openEntry(prompter, diagnose, [typed])) === 'ended') return;
         health = await printHealth();
       } else if (typed === '') {
         source.retry?.();

@@ -36,6 +36,8 @@ export interface NewCa extends RotateFlags {
   continuesTheft?: boolean;
   /** Starts over even if a rotation is in progress, because its new CA is gone. */
   abandonsRotation?: boolean;
+  /** After a theft: the thief has neither a login nor a member any more. */
+  isThiefOut?: boolean;
   /** Lines to print below the result. */
   advice?: readonly string[];
 }
@@ -99,7 +101,8 @@ export async function rotate(
         '',
         t`The new intermediate CA’s key gets the passphrase that you passed. Use that one for renewals from now on.`,
       );
-    lastResult = { outcome, skipped, summary: [...summary, ...steps, ...remainingAccess, ...advice] };
+    const undone = isStolen && !options.isThiefOut ? ['thief-has-access'] : undefined;
+    lastResult = { outcome, skipped, undone, summary: [...summary, ...steps, ...remainingAccess, ...advice] };
     // The next phase would lock these clients out, so the user deals with them first, unless --all-phases is given.
     const hasUnreadyClients = plan.findings.some(({ id }) => id === 'client-restart' || id === 'client-outdated');
     const isLastPhase = rotation.phase === 'removal';

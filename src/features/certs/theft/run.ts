@@ -35,6 +35,8 @@ interface Precautions {
   io: CommandIo;
   /** Lines for the final summary: what the user still has to do. */
   advice: string[];
+  /** The thief may still have a login or a member. */
+  isThiefIn: boolean;
 }
 
 /**
@@ -71,23 +73,23 @@ export async function shutOutThief(
   const { profile } = await openProfile(originalIo, reference);
   const stolen =
     canAsk(originalIo) && !wasAsked ? await choose<Stolen>(originalIo, t`What was stolen?`, STOLEN_CHOICES) : undefined;
-  const { io, advice } = await takePrecautions({ io: originalIo, profile, reference, access }, stolen);
+  const { io, advice, isThiefIn } = await takePrecautions({ io: originalIo, profile, reference, access }, stolen);
   const secrets = listSecrets(profile, stolen, quote(reference));
-  return { io, advice: [...(advice.length > 0 ? ['', ...advice] : []), '', ...secrets] };
+  return { io, isThiefIn, advice: [...(advice.length > 0 ? ['', ...advice] : []), '', ...secrets] };
 }
 
 async function takePrecautions(theft: Theft, stolen: Stolen | undefined): Promise<Precautions> {
   const { io, reference } = theft;
   if (stolen === 'host') return removeHost(theft);
-  if (stolen === 'computer') return { io, advice: await removeStolenKey(theft) };
+  if (stolen === 'computer') return removeStolenKey(theft);
   // A recovery kit gives no login to the hosts, so the new CA is enough.
-  if (stolen === 'kit') return { io, advice: [] };
+  if (stolen === 'kit') return { io, advice: [], isThiefIn: false };
   const advice = [
     ...adviseOnKey(theft, t`If a computer was stolen, its SSH key still opens the hosts.`),
     t`If a host was stolen, remove its member:`,
     `  etcd-wizard member remove ${quote(reference)} HOST`,
   ];
-  return { io, advice };
+  return { io, advice, isThiefIn: true };
 }
 
 const STOLEN_CHOICES: PromptChoice[] = [
@@ -122,7 +124,7 @@ const adviseOnHost = ({ reference }: Theft, host: string): string[] => [
   `  etcd-wizard member remove ${quote(reference)} ${host}`,
 ];
 
-async function removeStolenKey(theft: Theft): Promise<string[]> {
+async function removeStolenKey(theft: Theft): Promise<Precautions> {
   const { io, profile, access } = theft;
   const keys = await listLoginKeys(io, profile, access);
   const choices = keys.map(({ fingerprint, comment }) => ({
@@ -136,7 +138,12 @@ async function removeStolenKey(theft: Theft): Promise<string[]> {
     none,
   ]);
   const key = keys.find(({ fingerprint }) => fingerprint === chosen);
-  if (key === undefined) return adviseOnKey(theft, t`If the stolen computer had an SSH key, it still opens the hosts.`);
+  if (key === undefined)
+    return {
+      io,
+      advice: adviseOnKey(theft, t`If the stolen computer had an SSH key, it still opens the hosts.`),
+      isThiefIn: true,
+    };
   io.err(t`The key is removed only where this computer can log in without it.`);
   const removals = await removeLoginKey(io, profile, access, key);
   const problems = listProblems(removals).join(' ');
@@ -145,7 +152,8 @@ async function removeStolenKey(theft: Theft): Promise<string[]> {
   // This is printed at once: the hosts have changed, and the summary is not shown if the user declines the plan that follows.
   io.err(problems || t`The key was removed from every host, and this computer can still log in.`);
   for (const line of newKeyAdvice) io.err(line);
-  return problems === '' ? newKeyAdvice : [...newKeyAdvice, ...adviseOnKey(theft, problems)];
+  const isThiefIn = problems !== '';
+  return { io, advice: [...newKeyAdvice, ...(isThiefIn ? adviseOnKey(theft, problems) : [])], isThiefIn };
 }
 
 function listProblems(removals: readonly KeyRemoval[]): string[] {
@@ -180,18 +188,22 @@ async function removeHost(theft: Theft): Promise<Precautions> {
     { value: '-', label: t`None of these`, detail: t`a host that is not in the profile` },
   ]);
   const host = hosts.find(({ name }) => name === chosen);
-  if (host === undefined) return { io: theft.io, advice: [] };
+  if (host === undefined) return { io: theft.io, advice: [], isThiefIn: false };
   const io = { ...theft.io, stolen: { cluster: profile.name, profileName: reference, host } };
   if (!isMember(chosen))
-    return { io, advice: [t`${chosen} gets no login from now on. Take it out of the profile’s consumers.`] };
+    return {
+      io,
+      advice: [t`${chosen} gets no login from now on. Take it out of the profile’s consumers.`],
+      isThiefIn: false,
+    };
   try {
     const { outcome } = await membersOperation.perform(io, reference, { ...access, verb: 'remove', member: chosen });
-    if (outcome !== 'declined') return { io, advice: [] };
+    if (outcome !== 'declined') return { io, advice: [], isThiefIn: false };
   } catch (thrown) {
     const { code, message } = asWizardError(thrown);
     if (code === 'interrupted' || code === 'bug') throw thrown;
     // The rotation goes on, because the new CA keeps the stolen member out anyway.
     io.err(cleanLine(message));
   }
-  return { io, advice: adviseOnHost(theft, chosen) };
+  return { io, advice: adviseOnHost(theft, chosen), isThiefIn: true };
 }

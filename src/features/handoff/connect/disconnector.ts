@@ -103,9 +103,11 @@ export class Disconnector implements ClientUpdater {
    * @returns the reason
    */
   #warn({ kind, host }: Copy, thrown: unknown): string {
-    const why = asWizardError(thrown).withoutHost;
+    const { code, withoutHost: why } = asWizardError(thrown);
     this.warnings.push(
       warn('client-files-stay', [host], {
+        // A host that a thief may have gets no login, so removing its files is not part of the work.
+        ...(code !== 'host-withheld' && { isUndone: true }),
         what: t`The files of ${CLIENT_TITLES[kind]} stay on ${host.name}.`,
         why,
         remedy: [t`To move them aside later:`, formatDisconnectCommand(this.#run, kind, [host])],

@@ -9,7 +9,7 @@ import type { RunEnd } from '../../../frontends/run-types.ts';
 import type { RunContext } from '../../../plan/interaction.ts';
 import { openProfile } from '../../../profile/store.ts';
 import { preparePack } from '../../profile/pack.ts';
-import { describeDoubts } from '../describe-saved.ts';
+import { describeDoubts, listUndone } from '../describe-saved.ts';
 import { releaseData } from '../file/data-file.ts';
 import type { SavedSnapshot } from '../file/save.ts';
 import { getTemporaryTarget, Spool } from '../file/spool.ts';
@@ -61,5 +61,5 @@ export async function saveKit(
 ): Promise<RunEnd> {
   const { saved, warnings } = await takeKit(io, name, { to, passphrase }, run);
   const summary = [t`Recovery kit saved.`, `  ${saved.file}`, KIT_ADVICE, ...describeDoubts(saved), ...warnings];
-  return { outcome: 'saved', summary };
+  return { outcome: 'saved', summary, undone: listUndone(saved) };
 }

@@ -129,7 +129,8 @@ describe('a withheld member', () => {
     );
     // It was connected before the theft.
     await cluster.state.saveWithheld(() => []);
-    await cluster.expectRun('replay lab --yes', 0, []);
+    // The fake host has no account for the files.
+    await cluster.expectRun('replay lab --yes', 4, []);
     await cluster.state.saveWithheld(() => ['pi3']);
     pi3.connections = 0;
     await cluster.expectRun('member remove lab pi3 --yes', 0, `10.0.11.3 ${REFUSAL}`);
