@@ -1,6 +1,8 @@
 /** Explains from the last log lines why a member does not start. */
 
+import { t } from '../base/language.ts';
 import { CATALOGUE } from './catalogue.ts';
+import type { CauseId } from './causes/ids.ts';
 import { diagnose } from './diagnose.ts';
 import { quoteLine } from './engine/patterns.ts';
 import { fixWithProfile } from './fix/select.ts';
@@ -15,6 +17,9 @@ export interface Explanation {
 
 /** A start fails for one reason; more explanations would hide it. */
 const MAX_EXPLANATIONS = 4;
+
+/** A log names the file that was denied, but not the folder above it that may be at fault. The doctor tests that. */
+const ACCESS_CAUSES: ReadonlySet<string> = new Set<CauseId>(['file-unreadable', 'data-dir-not-writable']);
 
 /**
  * @param profile replaces PROFILE in commands
@@ -38,7 +43,9 @@ export function explainLogs(
         id,
         // A rule's summary says more than the title; a quoted line needs the title before it.
         sentence: quotes.has(firstEvidence) ? `${title} ("${firstEvidence}").` : firstEvidence,
-        next: [...fix.words, ...fix.commands],
+        next: ACCESS_CAUSES.has(id)
+          ? [t`To find and correct the owner or mode:`, `etcd-wizard doctor ${profile} --fix`]
+          : [...fix.words, ...fix.commands],
       }))
   );
 }

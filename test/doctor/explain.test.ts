@@ -47,6 +47,12 @@ describe('explainLogs', () => {
     expect(found[0]?.next.join(' ')).toContain('etcd-wizard handoff dns home');
   });
 
+  it.each(['/srv/apps/data', '/etc/etcd/ssl/peer.pem'])('leaves a denied access to %s to the doctor', (path) => {
+    const lines = [`{"level":"fatal","msg":"discovery failed","error":"open ${path}: permission denied"}`];
+    const [first] = explainLogs([{ host: 'pi1', lines }], 'home');
+    expect(first?.next.slice(1)).toEqual(['etcd-wizard doctor home --fix']);
+  });
+
   it('omits consequences of the cause', () => {
     const found = explainLogs([
       { host: 'pi1', lines: ['open /etc/etcd/ssl/peer.pem: no such file or directory'] },

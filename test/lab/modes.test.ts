@@ -115,7 +115,7 @@ describe.skipIf(released === undefined)('a cluster of 1.7.0', () => {
 
   it('gets no more than a way through a closed folder of the user', async () => {
     await lab.host(0).sh('chmod -R go-rwx /srv/apps; systemctl restart --no-block etcd; sleep 2');
-    await run(REPLAY, [1]);
+    await run(REPLAY, [4]);
     await run(FIX);
     expect(await lab.host(0).sh('stat -c %a /srv/apps')).toBe('701\n');
   });
