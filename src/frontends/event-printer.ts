@@ -17,7 +17,7 @@ export function createEventPrinter(io: Pick<CommandIo, 'out' | 'err' | 'flags'>)
   let lastWaitText = '';
   const printPlan = (plan: Plan) => {
     for (const { id, title } of plan.actions) titles.set(id, title);
-    for (const line of formatPlan(plan)) io.out(line);
+    for (const line of formatPlan(plan, { withStops: false })) io.out(line);
   };
   return (event) => {
     if (event.type === 'plan') return printPlan(event.plan);

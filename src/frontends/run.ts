@@ -1,8 +1,7 @@
 /** Selects the front end of a run: Ink, plain text or non-interactive. */
 
 import { cleanLine } from '../base/clean.ts';
-import { asWizardError, WizardError } from '../base/errors.ts';
-import { t } from '../base/language.ts';
+import { asWizardError, type WizardError } from '../base/errors.ts';
 import type { Emit, RunEvent } from '../plan/events.ts';
 import type { Interaction } from '../plan/interaction.ts';
 import type { CommandIo } from './io.ts';
@@ -67,34 +66,16 @@ export async function runWithFrontend(io: CommandIo, title: string, start: Start
     return end;
   }
   const { createEventPrinter } = await import('./event-printer.ts');
-  try {
-    return await runWithLog({
-      interaction: await createInteraction(io),
-      emit: createEventPrinter(io),
-      signal: io.signal,
-    });
-  } catch (thrown) {
-    throw shortenPreflightError(io, thrown);
-  }
+  return runWithLog({
+    interaction: await createInteraction(io),
+    emit: createEventPrinter(io),
+    signal: io.signal,
+  });
 }
 
 /** An interruption and a wait for signed certificates are thrown as errors, but do not count as failures. */
 export const getFailureOutcome = ({ code }: WizardError): 'interrupted' | 'waiting' | 'failed' =>
   code === 'interrupted' || code === 'waiting' ? code : 'failed';
-
-/**
- * Scripts may read only standard output or only standard error, so both name the failed preflight checks. On a
- * terminal the user sees both, so the error stays short.
- */
-export function shortenPreflightError(io: Pick<CommandIo, 'flags' | 'stdout'>, thrown: unknown): unknown {
-  if (io.flags.json || !io.stdout.isTTY || !(thrown instanceof WizardError) || thrown.code !== 'preflight')
-    return thrown;
-  return new WizardError('preflight', t`This run made no changes.`, {
-    why: t`See the problems and their fixes above.`,
-    shortcuts: thrown.shortcuts,
-    cause: thrown,
-  });
-}
 
 /** Prompts outside Ink: plain text, or answers from flags. */
 export async function createInteraction(

@@ -1,7 +1,7 @@
 /** The files of a timer, which runs a scheduled job such as backups on a host, and its removal. Pure. */
 
-import type { HostFacts, InitSystem } from '../base/facts.ts';
-import type { HostTimer, HostTimerFiles } from '../etcd/host-timers.ts';
+import type { FileFact, HostFacts, InitSystem } from '../base/facts.ts';
+import { type HostTimer, type HostTimerFiles, WIZARD_FOLDER } from '../etcd/host-timers.ts';
 import { findInit, getInit } from '../runtimes/init.ts';
 import type { Starter } from '../runtimes/init-types.ts';
 import { planAction } from './action.ts';
@@ -18,9 +18,15 @@ export function isTimerOff({ init, services }: Pick<HostFacts, 'init' | 'service
   return status !== undefined && (!status.enabled || ['inactive', 'failed'].includes(status.active));
 }
 
-/** The timer's files that have to be written: those with other content or another mode. */
+const isExecutable = (mode: number): boolean => (mode & 0o100) !== 0;
+
+/** In the init system's folders, the host's owner may choose another mode, as long as a script stays executable. */
+const hasWrongMode = ({ path, mode }: FileFact, wanted: number): boolean =>
+  path.startsWith(`${WIZARD_FOLDER}/`) ? mode !== wanted : isExecutable(wanted) && !isExecutable(mode);
+
+/** The timer's files that have to be written: those with other content or a wrong mode. */
 export const listStaleFiles = ({ files }: Pick<HostFacts, 'files'>, wanted: HostTimerFiles): HostTimerFiles['files'] =>
-  wanted.files.filter(({ path, text, mode }) => files[path]?.content !== text || files[path].mode !== mode);
+  wanted.files.filter(({ path, text, mode }) => files[path]?.content !== text || hasWrongMode(files[path], mode));
 
 interface Removal {
   id: string;

@@ -24,24 +24,33 @@ const SEVERITY_LABELS: Record<PreflightFinding['severity'], string> = {
 
 const SEVERITIES = ['stop', 'warn', 'note'] as const;
 
+interface PlanFormat {
+  /** Adds the changes of every action, file by file, and the warnings that were accepted before. */
+  diff?: boolean;
+  /** False in a run, whose error says what blocks the plan. */
+  withStops?: boolean;
+}
+
 /**
  * The actions, with hosts that do the same on one line, then warnings and notes. The "losses", warnings of harm that
  * the user must accept, come last, beside the confirmation prompt.
- * @param diff adds the changes of every action, file by file, and the warnings that were accepted before
  */
-export function formatPlan(plan: Plan, { diff = false }: { diff?: boolean } = {}): string[] {
+export function formatPlan(plan: Plan, { diff = false, withStops = true }: PlanFormat = {}): string[] {
   const stopCount = plan.findings.filter(({ severity }) => severity === 'stop').length;
   const parts = splitPlan(plan, diff);
-  const findings = SEVERITIES.flatMap((severity) => parts.findings.filter((each) => each.severity === severity))
+  const findings = SEVERITIES.filter((severity) => withStops || severity !== 'stop')
+    .flatMap((severity) => parts.findings.filter((each) => each.severity === severity))
     .flatMap(formatFinding)
     .map(cleanLine);
   const endWith = (conclusion: string) => [...findings, cleanLine(`${plan.cluster}: ${conclusion}`)];
   // The changed settings of the profile; ▲ marks a harmful one.
   const changes = parts.changes.map((each) => cleanLine(`${each.loss ? '▲' : '·'} ${formatChange(each)}`));
   if (changes.length > 0) changes.push('');
+  // The error for an outdated profile lists the changes itself.
+  const areChangesInError = !withStops && plan.findings.some(({ id }) => id === 'profile-outdated');
   if (stopCount > 0)
     return [
-      ...changes,
+      ...(areChangesInError ? [] : changes),
       ...endWith(t`nothing is applied until ${stopCount === 1 ? t`this is` : t`these ${stopCount} are`} resolved.`),
     ];
   if (plan.actions.length === 0) return endWith(describeEmptyPlan(plan));

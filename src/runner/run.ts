@@ -11,7 +11,7 @@ import { formatJsonLine } from '../frontends/headless.ts';
 import type { CommandIo } from '../frontends/io.ts';
 import { openLogFile } from '../frontends/log-file.ts';
 import type { ReplayCompletes } from '../frontends/outcomes.ts';
-import { createInteraction, runWithFrontend, shortenPreflightError } from '../frontends/run.ts';
+import { createInteraction, runWithFrontend } from '../frontends/run.ts';
 import type { RunEnd } from '../frontends/run-types.ts';
 import { isRenewal, isRepair, isUpgrade } from '../plan/allowed.ts';
 import { hasUnappliedFields } from '../plan/applied/keep-settings.ts';
@@ -150,6 +150,7 @@ export async function planRequest(
   options: AccessOptions & { diff?: boolean },
 ): Promise<number> {
   const log = openLogFile(io);
+  const format = { diff: options.diff, withStops: false };
   let lastPlan: Parameters<typeof formatPlan>[0] | undefined;
   const emit: Emit = (event) => {
     log?.event(event);
@@ -163,13 +164,13 @@ export async function planRequest(
     log?.error(asWizardError(thrown));
     // With --json the plan already holds the findings, and standard output must stay one document.
     const isBlockedPlan = thrown instanceof WizardError && thrown.code === 'preflight';
-    if (!io.flags.json || !lastPlan || !isBlockedPlan) throw shortenPreflightError(io, thrown);
+    if (!io.flags.json || !lastPlan || !isBlockedPlan) throw thrown;
     return thrown.exitCode;
   } finally {
     // Also printed if preflight checks failed.
     if (lastPlan && io.flags.json) io.out(formatJsonLine(toPlanJson(lastPlan)));
     // A diff is printed as it is, so that the lines of files are not wrapped.
-    else if (lastPlan) io.out(formatPlan(lastPlan, options).join('\n'), options.diff ? 'as-is' : undefined);
+    else if (lastPlan) io.out(formatPlan(lastPlan, format).join('\n'), format.diff ? 'as-is' : undefined);
   }
   // A plan without actions is not done if it waits for an external CA's signatures, or has skipped hosts.
   const hasNothingToDo =

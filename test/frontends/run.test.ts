@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { WizardError } from '../../src/base/errors.ts';
 import type { GlobalFlags } from '../../src/frontends/io.ts';
-import { canUseInk, createInteraction, runWithFrontend, shortenPreflightError } from '../../src/frontends/run.ts';
+import { canUseInk, createInteraction, runWithFrontend } from '../../src/frontends/run.ts';
 import { fakeIo } from '../commands/app/fake-io.ts';
 import { createFolder } from '../create-folder.ts';
 import { fakeTerminal } from '../terminal/fake-terminal.ts';
@@ -47,19 +47,6 @@ it.each([
   expect(await interaction.secret({ id: 'pi1', kind, prompt: 'Secret', retry: false })).toBe(expected);
 });
 
-it.each([
-  ['preflight', false, true, true],
-  ['preflight', true, true, false],
-  ['preflight', false, false, false],
-  ['state', false, true, false],
-] as const)('an error of %s, with --json: %s, at a terminal: %s, is shortened: %s', (code, json, isTTY, isShort) => {
-  const io = open({ json });
-  io.stdout.isTTY = isTTY;
-  const error = new WizardError(code, 'The disk is full.');
-  const short = { code, message: 'This run made no changes.', cause: error };
-  expect(shortenPreflightError(io, error)).toMatchObject(isShort ? short : { message: error.message });
-});
-
 const readLog = (file: string): unknown[] =>
   readFileSync(file, 'utf8')
     .trim()
@@ -79,7 +66,7 @@ it('the log file has the events of a run and its outcome', async () => {
 });
 
 it.each([
-  ['preflight', 'failed', 'This run made no changes.'],
+  ['preflight', 'failed', 'It ended.'],
   ['interrupted', 'interrupted', 'It ended.'],
   ['waiting', 'waiting', 'It ended.'],
 ] as const)('the log file has the whole error of %s, then the outcome %s', async (code, outcome, message) => {

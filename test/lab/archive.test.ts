@@ -259,7 +259,7 @@ describe('guide 002: etcd from release archives', () => {
     await rename(join(lab.www, 'away'), join(lab.www, 'releases'));
     const downgrade = await expectRefusal(await profile('back.yaml', old));
     expect(downgrade).toMatch(
-      /STOP: master1, master2 and master3 have etcd 3\.5\.\d+; the profile’s archive has 3\.4\.\d+, which is older\./,
+      /master1, master2 and master3 have etcd 3\.5\.\d+; the profile’s archive has 3\.4\.\d+, which is older\./,
     );
     const tooNew = { ...next, version: '3.7.1', name: `etcd-v3.7.1-linux-${GO_ARCH}` };
     expect(await expectRefusal(await profile('far.yaml', tooNew))).toMatch(

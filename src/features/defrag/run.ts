@@ -7,6 +7,7 @@ import { runWithFrontend } from '../../frontends/run.ts';
 import type { RunEnd } from '../../frontends/run-types.ts';
 import { readTarget, type TargetFlags } from '../../health/target.ts';
 import type { RunContext } from '../../plan/interaction.ts';
+import { formatPlan } from '../../plan/render.ts';
 import { openProfile } from '../../profile/store.ts';
 import { chooseProfile } from '../../runner/choose-profile.ts';
 import { withSavedTarget } from '../../runner/saved-target.ts';
@@ -39,7 +40,8 @@ export async function runDefrag(
       const isBlocked = plan.findings.some(({ severity }) => severity === 'stop');
       const hasNothingToDo = plan.actions.length === 0 && !isBlocked;
       if (hasNothingToDo && !io.flags.json) io.out(describeNothing(target));
-      else emit({ type: 'plan', plan });
+      else if (io.flags.json) emit({ type: 'plan', plan });
+      else io.out(formatPlan(plan).join('\n'));
       if (isBlocked) return EXIT.failed;
       return hasNothingToDo ? EXIT.ok : EXIT.changes;
     }

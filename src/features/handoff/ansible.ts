@@ -6,7 +6,7 @@ import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
 import { formatJsonLine } from '../../frontends/headless.ts';
 import type { CommandIo } from '../../frontends/io.ts';
-import { createInteraction, shortenPreflightError } from '../../frontends/run.ts';
+import { createInteraction } from '../../frontends/run.ts';
 import type { Emit } from '../../plan/events.ts';
 import type { Plan } from '../../plan/types.ts';
 import { buildClusterView, type ClusterView, tryInspect } from '../../plan/view.ts';
@@ -97,9 +97,7 @@ async function readCluster(io: CommandIo, name: string, access: AccessOptions): 
     else if (event.type === 'note') io.err(event.text);
   };
   const run = { interaction: await createInteraction(io), emit, signal: io.signal };
-  await convergeOverSsh(io, request, access, run).catch((thrown) => {
-    throw shortenPreflightError(io, thrown);
-  });
+  await convergeOverSsh(io, request, access, run);
   const { profile } = request.profile;
   // `waiting` is set while an external CA has yet to sign.
   const hasNoChanges = plan?.actions.length === 0 && plan.waiting === undefined;

@@ -14,7 +14,7 @@ function worldWith(files: Record<string, string>, isAsked = true): World {
   const world = healthyWorld();
   if (isAsked) world.input.hostRenewals = { pi1: wanted };
   for (const [path, text] of Object.entries({ '/usr/bin/openssl': '', ...files }))
-    factsOf(world, 'pi1').files[path] = rootFile(path, text);
+    factsOf(world, 'pi1').files[path] = rootFile(path, text, { mode: 0o600 });
   return world;
 }
 const actionsOf = (world: World) => planCluster(world.input).actions.map(({ id }) => id);

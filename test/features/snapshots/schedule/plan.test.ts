@@ -32,8 +32,8 @@ const readSettings = (action: ActionOf<'host-snapshots'> | undefined) =>
 function worldWith(result: string): World {
   const world = healthyWorld({ snapshots });
   for (const { host, files } of listActions(world))
-    for (const { path, text } of [...files, { path: SNAPSHOTS.result, text: result }])
-      factsOf(world, host).files[path] = rootFile(path, text, { mode: 0o755 });
+    for (const { path, text, mode } of [...files, { path: SNAPSHOTS.result, text: result, mode: 0o644 }])
+      factsOf(world, host).files[path] = rootFile(path, text, { mode });
   return world;
 }
 
@@ -183,12 +183,16 @@ key=/etc/etcd/ssl/client-key.pem
       const world = healthyWorld({ snapshots: { copies: { to } } });
       world.input.copySecrets = copySecrets;
       for (const { host, files } of listActions(world))
-        for (const { path, text } of [
+        for (const { path, text, mode } of [
           ...files,
-          { path: SNAPSHOTS.result, text: `ok ${SECONDS} Saved.\n` },
-          { path: COPIES.result, text: results[host] ?? `copies: ok ${SECONDS} Copied.\ncopied: ${SECONDS} x.db\n` },
+          { path: SNAPSHOTS.result, text: `ok ${SECONDS} Saved.\n`, mode: 0o644 },
+          {
+            path: COPIES.result,
+            mode: 0o644,
+            text: results[host] ?? `copies: ok ${SECONDS} Copied.\ncopied: ${SECONDS} x.db\n`,
+          },
         ])
-          factsOf(world, host).files[path] = rootFile(path, text, { mode: 0o755 });
+          factsOf(world, host).files[path] = rootFile(path, text, { mode });
       for (const facts of world.input.facts)
         for (const [path, sum] of Object.entries(copySecrets))
           facts.files[path] = { ...rootFile(path, ''), sha256: sum };
