@@ -119,7 +119,7 @@ describe('--log-file', () => {
     const result = await home.run(['plan', './ok.yaml', '--log-file', '/dev/full']);
     expect(result.code).toBe(1);
     expect(result.stderr.match(/Continuing without it/g)).toHaveLength(1);
-    expect(result.stdout).toContain('pi1 could not be reached');
+    expect(result.stderr).toContain('pi1 could not be reached');
   });
 
   it('records events, error and end in a file that only its owner may read', async () => {

@@ -18,7 +18,7 @@ export const env = { ETCD_WIZARD_SUDO_PASSWORD: password };
 export async function run(lab: Lab, args: readonly string[], code = 0): Promise<string> {
   const { stdout, stderr, code: actual } = await lab.run(args, { env });
   expect(actual, stdout + stderr).toBe(code);
-  return stdout;
+  return code === 1 && !args.includes('--json') ? stdout + stderr : stdout;
 }
 
 export async function saveProfile(lab: Lab, overrides = {}): Promise<void> {

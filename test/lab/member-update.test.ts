@@ -47,7 +47,7 @@ describe('members with other addresses', () => {
   it('change to names, one after another, without a lost write', async () => {
     const profile = await lab.controller.profile({ addressing: 'dns' }, { dns: true });
     const plan = await lab.run(['plan', profile]);
-    expect(plan.stdout).toContain(`etcd-wizard member update ${profile}`);
+    expect(plan.stderr).toContain(`etcd-wizard member update ${profile}`);
     const updated = await whileWriting(lab, () => lab.run(['member', 'update', profile, '--yes']));
     expect(updated, updated.stdout + updated.stderr).toMatchObject({ code: 0 });
     expect(await askEtcd(lab, 'member', 'list')).toMatch(

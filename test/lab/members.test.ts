@@ -46,7 +46,7 @@ describe('members of a running cluster', () => {
   it('replaces one whose data is gone, under its old name', async () => {
     await lab.host(2).sh('systemctl stop etcd; rm -rf /var/lib/etcd/homelab/member');
     const plan = await lab.run(['plan', 'homelab']);
-    expect(plan.stdout).toContain('etcd-wizard member replace homelab pi3');
+    expect(plan.stderr).toContain('etcd-wizard member replace homelab pi3');
     const replaced = await whileWriting(() => member('replace', 'homelab', 'pi3'));
     expect(replaced, replaced.stdout + replaced.stderr).toMatchObject({ code: 0 });
     await expectWell(['pi1', 'pi2', 'pi3']);

@@ -51,11 +51,11 @@ export async function pasteAll(lab: Lab, text: string): Promise<void> {
   for (const command of commands) await pasteCommand(lab, command);
 }
 
-/** Runs the wizard with the sudo password. @returns its standard output */
+/** Runs the wizard with the sudo password. @returns its standard output, and the error of a run that failed */
 export async function runWizard(lab: Lab, line: string, code = 0): Promise<string> {
   const result = await lab.run(line.split(' '), { env: { ETCD_WIZARD_SUDO_PASSWORD: password }, timeoutMs: 600_000 });
   expect(result.code, `${line}\n${result.stdout}${result.stderr}`).toBe(code);
-  return result.stdout;
+  return code === 1 && !line.includes('--json') ? result.stdout + result.stderr : result.stdout;
 }
 
 /** Saves and builds `homelab` on the first three hosts. */

@@ -132,7 +132,7 @@ describe('snapshot', () => {
     const { findings } = JSON.parse((await lab.run(['doctor', 'homelab', '--json'])).stdout);
     expect(findings[0]).toMatchObject({ id: 'member-down', certainty: 'proved', hosts: ['pi2'] });
     expect(findings[0].fix.commands).toContain('etcd-wizard rescue homelab');
-    expect((await lab.run(['plan', 'homelab'])).stdout).toContain('etcd-wizard rescue homelab');
+    expect((await lab.run(['plan', 'homelab'])).stderr).toContain('etcd-wizard rescue homelab');
     const rescued = await lab.run(['rescue', 'homelab', '--yes']);
     expect(rescued, rescued.stdout + rescued.stderr).toMatchObject({ code: 0 });
     await expectComesBack(lab, 'homelab', lab.hosts.slice(0, 2));
