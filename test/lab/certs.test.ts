@@ -232,7 +232,7 @@ describe('certificates of a running cluster', () => {
     });
     const running = await pids();
     const first = await lab.run(['replay', profile, '--yes']);
-    expect(first, first.stdout + first.stderr).toMatchObject({ code: 0 });
+    expect(first, first.stdout + first.stderr).toMatchObject({ code: 4 });
     expect(first.stdout).toContain('This run does not restrict clients on the client port and on the peer port yet');
     expect(await pids()).toEqual(running);
     const second = await lab.run(['replay', profile, '--yes']);

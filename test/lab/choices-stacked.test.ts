@@ -157,7 +157,7 @@ describe.skipIf(!hasKubeadm)('a stacked cluster', { timeout: 1_500_000 }, () => 
 
   it('locks out a thief', async () => {
     const isServed = await copyClient('root');
-    await follow(await run('certs rotate-ca homelab --stolen'));
+    await follow(await run('certs rotate-ca homelab --stolen', { codes: [4] }));
     expect(await isServed()).toBe(false);
     await expectKubectl();
   });

@@ -37,8 +37,8 @@ describeVault('the files of clients', () => {
   }
 
   /** Runs the command, then those that it prints for clients. */
-  async function follow(line: string): Promise<void> {
-    const printed = await runWizard(lab, `${line} --yes`);
+  async function follow(line: string, code = 0): Promise<void> {
+    const printed = await runWizard(lab, `${line} --yes`, code);
     expect(printed).not.toContain('cannot be updated');
     for (const command of new Set(printed.match(/(?<=etcd-wizard )(?:certs export|handoff) .*/g)))
       await runWizard(lab, `${command} --yes${/ (?:k3s|kubeadm|patroni) h/.test(command) ? ' --no-check' : ''}`);
@@ -116,7 +116,7 @@ describeVault('the files of clients', () => {
 
   it('work after a theft and a renewal, and trust only the new CA', async () => {
     await setCa(existing('Other', {}));
-    await follow('certs rotate-ca homelab --stolen');
+    await follow('certs rotate-ca homelab --stolen', 4);
     const readCertificates = () => Promise.all(CLIENTS.map(([, cert = '']) => lab.host(2).read(cert)));
     expect(await expectClientsWork()).toEqual(listNames(await readState('ca.pem')));
     const before = await readCertificates();

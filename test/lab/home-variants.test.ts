@@ -122,7 +122,7 @@ describe('other clusters', { timeout: 600_000 }, () => {
     for (const index of [1, 3]) await lab.host(index).sh('su - pat -c "etcdctl endpoint health"');
 
     await lab.host(3).kill();
-    expect(await run(lab, ['certs', 'renew', 'homelab', '--all', '--yes', '--json'])).toContain('"client-outdated"');
+    expect(await run(lab, ['certs', 'renew', 'homelab', '--all', '--yes', '--json'], 4)).toContain('"client-outdated"');
   });
 
   it('firewalls of three kinds admit members and clients, also after a reboot', async () => {

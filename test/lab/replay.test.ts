@@ -117,7 +117,7 @@ describe('new cluster on three hosts', () => {
     await first?.sh('systemctl stop ssh');
     const begun = await lab.run(['uninstall', profile, '--confirm', 'homelab', '--yes']);
     await first?.sh('systemctl start ssh');
-    expect(begun, begun.stderr).toMatchObject({ code: 0, stdout: expect.stringContaining('except on pi1') });
+    expect(begun, begun.stderr).toMatchObject({ code: 4, stdout: expect.stringContaining('except on pi1') });
     expect((await lab.run(['replay', profile, '--yes'])).stderr).toContain('etcd-wizard uninstall');
 
     // As it was printed: the name was given when it began.

@@ -119,8 +119,9 @@ describeVault('the CA of a running cluster', () => {
     await lab.host(1).sh('mount -o remount,rw,bind /etc');
     // Any process that has a file of /etc open at this moment makes it busy.
     await expect.poll(() => lab.host(1).exec('umount /etc'), { timeout: 30_000 }).toMatchObject({ code: 0 });
-    const finished = await lab.run(args);
-    expect(finished, finished.stdout + finished.stderr).toMatchObject({ code: 0 });
+    const finished = await lab.run([...args, '--json']);
+    const stdout = expect.stringContaining('"undone":["thief-has-access"]');
+    expect(finished, finished.stdout + finished.stderr).toMatchObject({ code: 4, stdout });
   }, 240_000);
 
   it.each([

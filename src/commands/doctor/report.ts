@@ -150,7 +150,7 @@ const wasRefused = ({ source, members }: Evidence): boolean =>
   members.some(
     ({ sshError }) =>
       sshError === 'privilege' ||
-      (source === 'profile' && (sshError === 'authentication' || sshError === 'no-terminal')),
+      (source === 'profile' && sshError === 'authentication'),
   );
 
 /** Whether no host could be read, and no port of etcd was tried. */

@@ -18,7 +18,7 @@ it.each([NTFY, 'matrix:https://old.example/!room:example.org', MAIL])(
     await notify(`--to ${to}`, 'tk_for_old');
     const before = readHost();
     await cluster.edit(/old\.example/, 'new.example');
-    await cluster.expectRun('replay lab --yes --json', 0, 'notify-secret-missing');
+    await cluster.expectRun('replay lab --yes --json', 4, 'notify-secret-missing');
     expect(readHost()).toEqual(before);
     await notify('', 'tk_for_new');
     expect(readHost()).toEqual([expect.stringContaining('new.example'), 'tk_for_new']);

@@ -7,12 +7,12 @@ import { RECORD_FILE } from '../../../src/plan/applied/record.ts';
 import { ADDRESSES, describeHost, type Name } from '../../support/fake-cluster.ts';
 import { CERTIFICATE, DROP_IN, OTHER, setUpCluster } from './connected-cluster.ts';
 
-const { cluster, read, readCurrent, run, connect } = setUpCluster();
+const { cluster, read, readCurrent, run, runPartly, connect } = setUpCluster();
 
 it('renews without a client host that is off, reports it, and catches up when it is back', async () => {
   await connect(`pi1,${OTHER}`);
   cluster.hosts.pi4.refusesLogins = true;
-  await run('certs renew lab --all --json', '"client-outdated"');
+  await runPartly('certs renew lab --all --json', '"client-outdated"');
   expect(read('pi1', CERTIFICATE)).toBe(await readCurrent());
   expect(read('pi4', CERTIFICATE)).not.toBe(await readCurrent());
   await cluster.expectRun('health lab --json', 0, ['K3s on 10.0.11.4 has outdated files', '"clientExpiry"']);
@@ -114,7 +114,7 @@ it('gives a removed member no key from the CA that replaces a stolen one', async
   await connect('pi1,pi3');
   await run('member remove lab pi3 --json', '"client-stays"');
   const stolen = read('pi3', CERTIFICATE);
-  await run('certs rotate-ca lab --stolen --json', '"client-revoked"', '"client-outage"');
+  await runPartly('certs rotate-ca lab --stolen --json', '"client-revoked"', '"client-outage"');
   await run('replay lab');
   expect([read('pi1', CERTIFICATE), read('pi3', CERTIFICATE)]).toEqual([await readCurrent(), stolen]);
 });

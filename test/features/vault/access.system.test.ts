@@ -109,7 +109,7 @@ describeVault('a plan with Vault', { timeout: 180_000 }, () => {
     const printed = await run('vault prepare lab --new-credentials pi1 --yes', asAdmin());
     for (let count = 0; count < 6; count += 1) expect(await plan()).toContain('host-login-refused');
     expect(vault.proxy.passed.filter(({ path, status }) => path.includes('/login') && status >= 400)).toHaveLength(1);
-    await run('replay lab --yes');
+    await run('replay lab --yes', asUser(), 4);
     expect(printed).toContain('etcd-wizard replay lab --vault-credentials');
     await type(`replay lab ${GIVEN}`, 'y');
     expect(await canHostLogIn()).toBe(true);
@@ -148,7 +148,7 @@ describeVault('a plan with Vault', { timeout: 180_000 }, () => {
       post(`${mount}/root/generate/internal`, issuer),
       post(`${mount}/config/issuers`, { default: 'next' }),
     ]);
-    await run('certs rotate-ca lab --stolen --yes', asAdmin());
+    await run('certs rotate-ca lab --stolen --yes', asAdmin(), 4);
     await run('vault check lab');
   });
 

@@ -51,7 +51,7 @@ async function findNextCommand(cluster: Cluster, result: Result, isKilled: boole
   const run = (...args: string[]) => cluster.lab.run(args, { env: cluster.env });
   const { unfinished = [] }: ClusterHealth = JSON.parse((await run('health', 'homelab', '--once', '--json')).stdout);
   const commands = unfinished.map(({ command }) => command);
-  if (result.code === 0) {
+  if (result.code === 0 || result.stdout.includes('"undone":')) {
     // Without one of its hosts an uninstall does the others, and says that it is not done.
     expect(commands.filter((command) => !result.stdout.includes(command))).toEqual([]);
   } else if (!isKilled) {

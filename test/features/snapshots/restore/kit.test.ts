@@ -153,7 +153,7 @@ describe('a kit of a direct CA', () => {
     ['--lost', 0],
   ])('remembers whether a former CA may come back after %s', async (flag, code) => {
     await buildExisting();
-    await cluster.expectRun(`certs rotate-ca lab ${flag} --to self-signed --yes`, 0, []);
+    await cluster.expectRun(`certs rotate-ca lab ${flag} --to self-signed --yes`, flag === '--stolen' ? 4 : 0, []);
     await write('kit', { passphrase });
     await cluster.expectRun(`profile export lab ${PACK} --with-state --passphrase-file kit/passphrase`, 0, []);
     await importKit([]);
