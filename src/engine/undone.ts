@@ -29,7 +29,11 @@ export function listUndone(
   lateWarnings: readonly PreflightFinding[] = [],
 ): PreflightFinding[] {
   const findings = unique([...plan.findings, ...lateWarnings]);
-  const isAskedFor = ({ id }: PreflightFinding) =>
-    appliesWholeProfile(operation) || (id === 'client-outdated' && changesClientFiles(operation, plan));
+  // A member's host is often removed because it is dead or stolen, so a client there is not expected to get new files.
+  const { name, address } = operation.formerHost ?? {};
+  const isMissedClient = ({ id, hosts }: PreflightFinding) =>
+    id === 'client-outdated' && !hosts.every((host) => host === name || host === address);
+  const isAskedFor = (finding: PreflightFinding) =>
+    appliesWholeProfile(operation) || (isMissedClient(finding) && changesClientFiles(operation, plan));
   return findings.filter((each) => each.isUndone || each.id === HOST_SKIPPED || (each.isUnmet && isAskedFor(each)));
 }

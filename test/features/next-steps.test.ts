@@ -129,7 +129,8 @@ it.each(Object.entries(FALLBACKS))(
   async (_, { fault, command, step, after = `${command} --dry-run` }) => {
     await fault();
     expect(await readNext(command)).toContain(`etcd-wizard ${step}`);
-    await cluster.expectRun(`${step} --yes`, 0, [], { env: { ETCD_WIZARD_CA_PASSPHRASE: 'a wrong guess' } });
+    const stepCode = step.includes('--stolen') ? EXIT.partly : EXIT.ok;
+    await cluster.expectRun(`${step} --yes`, stepCode, [], { env: { ETCD_WIZARD_CA_PASSPHRASE: 'a wrong guess' } });
     const { code, stderr } = await cluster.run(after.split(' '));
     expect([EXIT.ok, EXIT.changes], stderr).toContain(code);
   },

@@ -104,6 +104,13 @@ describe('after a theft', () => {
   const STOLEN = 'certs rotate-ca lab --stolen';
   const STILL_IN = 'The thief still has access';
 
+  /** With `--yes` the CA is replaced, but a login that the thief may have stays. */
+  async function expectNewCa(line: string | undefined) {
+    const outcome = await expectExit(line, 4);
+    expect(outcome.output).toContain('"undone":["thief-has-access"]');
+    return outcome;
+  }
+
   async function isThiefIn(): Promise<boolean> {
     await save('trusted.pem', cluster.hosts.pi1.files.get('/etc/etcd/ssl/ca.pem')?.text ?? '');
     const files = '--cacert trusted.pem --cert stolen/root.pem --key stolen/root-key.pem';
@@ -123,7 +130,7 @@ describe('after a theft', () => {
     const { next, output } = await expectExit(`${STOLEN} --sudo-password-file sudo`, 65);
     expect(next).toEqual([`${STOLEN} --to self-signed --sudo-password-file sudo`]);
     expect([output.includes(STILL_IN), await isThiefIn()]).toEqual([true, true]);
-    expect((await expectExit(next[0], 0)).output).not.toContain(STILL_IN);
+    expect((await expectNewCa(next[0])).output).not.toContain(STILL_IN);
     expect(await isThiefIn()).toBe(false);
   });
 
@@ -154,13 +161,13 @@ describe('after a theft', () => {
     expect(await readKey()).not.toBe(exposed);
     expect(next.at(-2)).toBe(STOLEN);
     await sign(other);
-    expect((await expectExit(STOLEN, 0)).findings).not.toContain('thief-has-access');
+    expect((await expectNewCa(STOLEN)).findings).not.toContain('thief-has-access');
     expect(await isThiefIn()).toBe(false);
   });
 
   it('the wait can be given up for a self-signed CA, also from a plain rotate-ca', async () => {
     await expectExit(await offer(other), 4);
-    await expectExit((await expectExit('certs rotate-ca lab', 4)).next.at(-1), 0);
+    await expectNewCa((await expectExit('certs rotate-ca lab', 4)).next.at(-1));
     expect([await isThiefIn(), await cluster.state.requests.read()]).toEqual([false, {}]);
   });
 
@@ -169,9 +176,9 @@ describe('after a theft', () => {
     await save('root.key', exportPrivateKey(root.key));
     const files = `certFile: ${cluster.path}/root.pem, keyFile: ${cluster.path}/root.key`;
     await cluster.configure(`ca: { source: existing, existing: { ${files}, intermediate: true } }`);
-    await expectExit(STOLEN, 0);
+    await expectNewCa(STOLEN);
     expect(await isThiefIn()).toBe(false);
     await save('root.key', '');
-    await expectExit((await expectExit(STOLEN, 1)).next.at(-1), 0);
+    await expectNewCa((await expectExit(STOLEN, 1)).next.at(-1));
   });
 });

@@ -7,6 +7,7 @@ import { openCluster } from '../../components/cluster-page.ts';
 import { KEY } from '../../components/draw.tsx';
 import { expectMenu, operateInApp } from '../../support/app.ts';
 import { FakeCluster } from '../../support/fake-cluster.ts';
+import { typing } from '../../support/home.ts';
 import { fakeServices } from '../../terminal/fixtures/services.ts';
 
 describe('on reinstalled hosts', () => {
@@ -15,7 +16,9 @@ describe('on reinstalled hosts', () => {
 
   it('the menu leads from a blocked replay to replacing the member', async () => {
     await cluster.lose('pi3');
-    await expectMenu(cluster, ['apply settings', 'm', 'n', '<'], 'pi3 looks reinstalled', 'remove it from the cluster');
+    // The replacement is declined, so the replay remains undone.
+    const keys = typing('lab', 'apply settings', 'm', 'n', '<', '<', 'q');
+    await cluster.expectRun('--plain', 1, ['pi3 looks reinstalled', 'remove it from the cluster'], keys);
   });
 
   it('starting empty changes nothing unless the name is typed, and then plans a new cluster', async () => {

@@ -10,7 +10,7 @@ import { ADDRESSES, PORTS } from '../../../support/fake-cluster.ts';
 import { variant } from '../../../support/variants.ts';
 import { CERTIFICATE, OTHER, setUpCluster } from '../../handoff/connected-cluster.ts';
 
-const { cluster, read, readCurrent, run, connect } = setUpCluster();
+const { cluster, read, readCurrent, run, runPartly, connect } = setUpCluster();
 const dates = { notBefore: Date.now() - DAY, notAfter: Date.now() + 3000 * DAY };
 const own = await makeCertificate({ name: 'Home CA', extensions: caExtensions(), ...dates });
 const foreign = await makeCertificate({ name: 'Another etcd', extensions: caExtensions(), ...dates });
@@ -67,7 +67,7 @@ variant('renews a client that an earlier release left with the peer CA, and the 
 
 it('keeps a file with another etcd’s CA, and prints the step that frees it', async () => {
   writeK3sCa(own.pem + foreign.pem);
-  await run('certs renew lab --all', `mv -i ${K3S_CA}`);
+  await runPartly('certs renew lab --all', `mv -i ${K3S_CA}`);
   expect(read('pi4', K3S_CA)).toContain(foreign.pem);
   cluster.hosts.pi4.files.delete(K3S_CA);
   expect(await listPrinted('replay lab')).not.toContain('replay lab');
@@ -84,7 +84,7 @@ it('offers a plain export if the folder holds other files by now, or 1.6.0 recor
 });
 
 it('asks for trust before it prints a command that sends new keys to a host after a theft', async () => {
-  await run('certs rotate-ca lab --stolen --to self-signed', 'only on hosts that you trust');
+  await runPartly('certs rotate-ca lab --stolen --to self-signed', 'only on hosts that you trust');
 });
 
 it('lets the doctor repair a program in its recorded folder', async () => {

@@ -137,6 +137,6 @@ it('removes nothing for "None of these", and says how to do it by hand', async (
 });
 
 it('removes nothing with --yes, even in a terminal', async () => {
-  await cluster.expectRun('certs rotate-ca lab --stolen --yes', 0, 'still opens the hosts', typing('computer', '1'));
+  await cluster.expectRun('certs rotate-ca lab --stolen --yes', 4, 'still opens the hosts', typing('computer', '1'));
   expect(scripts).not.toContain(READ_KEYS);
 });

@@ -23,7 +23,7 @@ it('says that a Vault login keeps the thief in, until the printed command has ru
   await run(`vault prepare lab --out ${getSavedCredentialsPath(cluster.state.folder)}`, 0);
   const retry = `${STOLEN} --to self-signed`;
 
-  await run(STOLEN, 0, [WARNING, retry]);
+  await run(STOLEN, 4, [WARNING, retry]);
   await run(STOLEN, 65, ['The thief still has access', retry]);
-  expect(await run(retry, 0)).not.toContain(WARNING);
+  expect(await run(retry, 4)).not.toContain(WARNING);
 });
