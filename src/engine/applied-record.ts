@@ -14,12 +14,14 @@ import {
   findRecord,
   formatRecord,
   MAX_CLIENTS,
+  MAX_MEMBER_CERTIFICATES,
   MAX_SERIAL,
   RECORD_FILE,
   type SeenRecord,
   TOKEN_FILES,
 } from '../plan/applied/record.ts';
 import { listReplacedValues } from '../plan/applied/replaced-values.ts';
+import { listIssuedToMembers } from '../plan/departures/certificates.ts';
 import type { RunContext } from '../plan/interaction.ts';
 import { identifyAuthority } from '../plan/revocation.ts';
 import type { Plan } from '../plan/types.ts';
@@ -81,7 +83,7 @@ async function putRecord(
 export async function recordApplied(
   options: ConvergeOptions,
   members: Members,
-  { nextRecord, resolved }: Plan,
+  { nextRecord, resolved, memberCertificates = [] }: Plan,
 ): Promise<void> {
   const { state, history, now } = options;
   // An embedded cluster has no `history`: its members keep no record.
@@ -102,6 +104,9 @@ export async function recordApplied(
   // The earlier list of client certificates is trusted only if the members agree on the record.
   const recordedClients = previousRecord?.isAgreed ? previousRecord.clients : [];
   const clients = uniqueBy([...recordedClients, ...clientsIssuedHere], ({ serial }) => serial);
+  const ofMembers = [...memberCertificates, ...listIssuedToMembers({ inspect }, controllerState.issued)].filter(
+    ({ member, notAfter }) => notAfter > now() && profile.hosts.some(({ name }) => name === member),
+  );
   const lastSerial = Math.max(previousRecord?.serial ?? 0, seenRecord?.serial ?? 0);
   const record: AppliedRecord = {
     format: 1,
@@ -112,6 +117,7 @@ export async function recordApplied(
     authorities: inspectChain({ inspect }, controllerState.ca.client?.certificatePem ?? '').map(identifyAuthority),
     rotation: controllerState.rotation?.phase,
     clients: clients.filter(({ notAfter }) => notAfter > now()).slice(-MAX_CLIENTS),
+    members: uniqueBy(ofMembers, ({ serial }) => serial).slice(-MAX_MEMBER_CERTIFICATES),
     disks: resolved.disks,
     replaced,
   };

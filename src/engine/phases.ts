@@ -12,6 +12,7 @@ import { canServeWithoutTls, listAdoptedUrls } from '../plan/adopted.ts';
 import { planRecord } from '../plan/applied/index.ts';
 import { hasUnappliedFields } from '../plan/applied/keep-settings.ts';
 import { isSamePlan } from '../plan/compare-plans.ts';
+import { replacesRevokedClient } from '../plan/departures/index.ts';
 import { isBlocked, listUnmet } from '../plan/finding.ts';
 import type { PlanChange } from '../plan/interaction.ts';
 import type { Plan, Waiting } from '../plan/types.ts';
@@ -183,14 +184,17 @@ async function apply(run: Run, firstPlan: Plan, touched: Set<string>): Promise<A
       return { outcome: 'declined', plan, summary: [t`The first plan was applied; nothing else was changed.`] };
     await begin(run, plan);
   }
-  // These two kinds of actions are applied further down, after all others.
+  // These two kinds of actions are applied separately.
   const actions = plan.actions.filter(({ kind }) => kind !== 'client-files' && kind !== 'record-settings');
   const members = pickMembers(options.profile, transports);
   // A new CA goes into the members' record of applied settings first, so that a run from another computer does not
   // remove it, even if this run is interrupted.
   if (actions.some(({ kind }) => kind === 'rotate-ca')) await recordApplied(options, members, plan);
-  await applyPlan({ ...context, plan: { ...plan, actions } });
-  await options.clients?.apply(options, plan, stamp, touched);
+  const updateClients = async () => options.clients?.apply(options, plan, stamp, touched);
+  // A program that stays gets its new certificate before the members refuse the one that it shared.
+  const areClientsFirst = replacesRevokedClient(plan);
+  await applyPlan({ ...context, plan: { ...plan, actions } }, areClientsFirst ? updateClients : undefined);
+  if (!areClientsFirst) await updateClients();
   // Tells each transport that facts will be read and the lock released, so that those scripts can share a sudo call.
   if (!plan.waiting && !plan.removal) {
     await announceReading(run.members);

@@ -7,9 +7,9 @@ import type { CaSource } from '../ca/types.ts';
 import { listMembers } from '../etcd/members.ts';
 import type { HeldLock } from '../hosts/lock.ts';
 import type { Transport } from '../hosts/transport.ts';
-import { planWithHistory } from '../plan/applied/index.ts';
 import { listNeededArchives } from '../plan/archive-actions.ts';
 import type { ControllerState, UnfinishedOperation } from '../plan/controller-state.ts';
+import { planWithDepartures } from '../plan/departures/index.ts';
 import type { PlanInput } from '../plan/input.ts';
 import { getJournalKind } from '../plan/journal-kinds.ts';
 import { listLeavesToSign, needsAuthority } from '../plan/plan.ts';
@@ -55,6 +55,7 @@ export async function createPlanner(
     const controllerState = await readControllerState(options);
     const access = await readMemberAccess(profile, state);
     const clientPlaces = await state.readClientPlaces();
+    const [clientLog, installedClients] = await Promise.all([state.clientLog.read(), state.installedClients.read()]);
     const unreachable = [...absentHosts];
     const read = async () => {
       // A host that failed in one reading is not waited for in the next one.
@@ -81,6 +82,8 @@ export async function createPlanner(
         unreachable: [...unreachable],
         state: controllerState,
         clientPlaces,
+        clientLog,
+        installedClients,
         now: options.now(),
         freshToken,
         takeOver,
@@ -95,14 +98,14 @@ export async function createPlanner(
       };
       for (const job of jobs ?? [])
         Object.assign(input, await job.readInput(options, gathered.facts, controllerState, { source, transports }));
-      return { input, plan: planWithHistory(input, operation.plan, options.history) };
+      return { input, plan: planWithDepartures(input, operation.plan, options.history) };
     };
     const reading = await readUntilStable(read, signal);
     facts = reading.input.facts;
     // A skipped host is not locked, so it stays out of this run even if it answers again.
     if (reading.plan.skipped) absentHosts = unreachable;
     const history = await withBackupCounts(options, transports, reading.plan);
-    if (history !== options.history) reading.plan = planWithHistory(reading.input, operation.plan, history);
+    if (history !== options.history) reading.plan = planWithDepartures(reading.input, operation.plan, history);
     const completedPlan = await completePlan({ ...options, history }, source, reading);
     const fullPlan = await withRevocationUpdate(options, transports, completedPlan);
     const planWithLosses = await withLosses(options, connected, reading.input, fullPlan);
@@ -136,7 +139,7 @@ async function withBackupCounts(
 /** Plans again with what the first plan turned out to need: archives, the state of etcd's authentication, the CA. */
 async function completePlan(options: ConvergeOptions, source: CaSource, reading: Reading): Promise<Plan> {
   const { input: firstInput, plan: firstPlan } = reading;
-  const planWith = (input: PlanInput) => planWithHistory(input, options.operation.plan, options.history);
+  const planWith = (input: PlanInput) => planWithDepartures(input, options.operation.plan, options.history);
   const neededArchives = listNeededArchives(firstPlan);
   const { resolved, bootstrappedAt } = firstInput.state;
   const isUpgrade = firstPlan.findings.some(({ id }) => id === 'upgrade');

@@ -4,6 +4,7 @@
  */
 
 import { quote } from '../base/quote.ts';
+import { formatOwnCommand } from '../base/retry.ts';
 import { isRestore, skipsUnrelatedWork } from '../plan/allowed.ts';
 import { hasUnappliedFields } from '../plan/applied/keep-settings.ts';
 import type { RevokedCertificate } from '../plan/controller-state.ts';
@@ -13,6 +14,7 @@ import { tryInspect } from '../plan/view.ts';
 import { formatCaPlace, hasOwnAuthority } from '../profile/authority.ts';
 import { forgetHighestRevision } from '../state/highest-revision.ts';
 import { saveFirstSettings } from '../state/last-applied.ts';
+import { hasSameSubject } from '../state/operations.ts';
 import { beginOperation, endOperations, listOwnRequests } from './journal.ts';
 import type { ConvergeOptions } from './options.ts';
 import { canCompletePhase } from './verify/rotation.ts';
@@ -35,6 +37,7 @@ export async function recordDecisions(options: ConvergeOptions, plan: Plan): Pro
   const postponedRevocation = isPreliminary ? state.revocation : undefined;
   const isPostponed = (each: RevokedCertificate) => postponedRevocation?.certificates.includes(each);
   await state.saveResolved({ ...resolved, revoked: resolved.revoked?.filter((each) => !isPostponed(each)) });
+  if (plan.revocation === 'unfinished') await beginRevocation(options);
   if (plan.state === 'new' || acceptsDrop(plan)) await forgetHighestRevision(state);
   // A new cluster has no record of applied settings yet. Until it has one, the settings of its setup stand in.
   if (plan.state === 'new' && plan.nextRecord && options.history?.seenRecord === undefined) {
@@ -52,6 +55,12 @@ export async function recordDecisions(options: ConvergeOptions, plan: Plan): Pro
     ...(awaitedCertificates && { waits: true }),
   });
 }
+
+/** Enters in the journal that members may still accept the certificates of something that has left the profile. */
+export const beginRevocation = ({ state, profileName, now }: Pick<ConvergeOptions, 'state' | 'profileName' | 'now'>) =>
+  state.operations.begin({ ...DEPARTURE, command: formatOwnCommand(['replay', profileName]), begunAt: now() });
+
+const DEPARTURE = { kind: 'revocation', members: [], decided: {} };
 
 /**
  * Saves the end of the operation, the cluster's CA, and that the cluster has data. Also closes the certificate signing
@@ -95,6 +104,9 @@ export async function conclude(options: ConvergeOptions, plan: Plan, stamp: stri
   // Clears the saved progress of a restore, if there was one.
   await state.saveRestore(undefined);
   await endOperations(options);
+  // Only the plan knows whether this run has brought the revocation list to every member.
+  if (plan.revocation === 'unfinished') await beginRevocation(options);
+  if (plan.revocation === 'complete') await state.operations.end((entry) => hasSameSubject(entry, DEPARTURE));
   // This comes last: once the rotation ends, a profile that still has the old CA's fingerprint is rejected.
   if (canCompletePhase(operation)) await state.concludePhase();
   return summary;

@@ -9,17 +9,19 @@ import { OID } from './oids.ts';
  * key, which may not be on this computer, is not needed. The signature is empty, since a throwaway key would add
  * nothing, and there is no next update, so the list cannot expire. It is protected by the permissions of its folder.
  * @param issuer informational only
- * @param revoked `serial` in hex, `at` in epoch milliseconds; never empty
+ * @param revoked `serial` in hex, `at` in epoch milliseconds
  */
 export function writeCrl(issuer: string, revoked: readonly { serial: string; at: number }[]): Buffer {
   const algorithm = () => sequence(objectId(OID.ecdsaWithSha256));
+  const entries = revoked.map(({ serial, at }) => sequence(bigInteger(toInteger(serial)), time(at)));
   const list = sequence(
     // Version 2 is encoded as 1.
     integer(1),
     algorithm(),
     rawSequence(buildName({ commonName: issuer })),
-    time(Math.max(...revoked.map(({ at }) => at))),
-    sequence(...revoked.map(({ serial, at }) => sequence(bigInteger(toInteger(serial)), time(at)))),
+    time(Math.max(0, ...revoked.map(({ at }) => at))),
+    // RFC 5280, 5.1.2.6: without entries, their list must be absent.
+    ...(entries.length > 0 ? [sequence(...entries)] : []),
   );
   return toDer(sequence(list, algorithm(), bitString(Buffer.of())));
 }

@@ -42,6 +42,10 @@ interface MemberChanges {
   changesMembers?: true;
   /** The ID of the member that leaves. The plan is made for the cluster without that member. */
   leaving?: string;
+  /** The name of the member that is removed or replaced, even if the cluster no longer lists it. */
+  leavingName?: string;
+  /** That member still serves, so it counts toward the quorum until its removal. */
+  leavingServes?: boolean;
   /** The hosts that become members, in that order. Never empty. */
   joining?: readonly string[];
   /** The cluster gets new peer URLs. `https`: `doctor --fix` turns on TLS. `profile`: `member update` applies new addresses. */

@@ -80,7 +80,7 @@ export interface UnfinishedOperation {
     retires?: ProfileHost;
     /** The cluster's client URLs before the change. */
     formerUrls?: string[];
-    /** The client whose certificates are revoked. */
+    /** The client whose certificates `certs revoke` revokes. */
     client?: string;
   };
 }
@@ -144,10 +144,12 @@ export interface Resolved {
   /** By leaf id: key types other than the profile's, because the CA accepts no other (a Vault role's `key_type`). */
   keyAlgorithms?: Record<string, KeyAlgorithm>;
   /**
-   * The client certificates that members refuse. The list is never shortened, but entries of a former CA no longer
+   * The certificates that members refuse. The list is never shortened, but entries of a former CA no longer
    * count.
    */
   revoked?: RevokedCertificate[];
+  /** The ports on which members check the revocation list. */
+  revocationPorts?: Anchor[];
   /** By architecture: the release archive in use. `source` is the profile's url or path. */
   archives?: Partial<Record<ReleasedArch, { source: string; sha256: string; version: string }>>;
   /** By host address: the mount points of the disks that hold its data. */
@@ -164,6 +166,10 @@ export interface RevokedCertificate {
   /** Absent if it was read back from the list on a host, like the fingerprint. */
   client?: string;
   fingerprint?: string;
+  /** Set in place of `client` for a member's certificate. */
+  member?: string;
+  /** It is revoked because a holder has left the profile, so the client's other hosts are not under suspicion. */
+  hasLeft?: true;
 }
 
 /** The phases of a CA rotation. Each begins when the one before it has passed its verification. */

@@ -9,6 +9,7 @@ import { START_CHECK_FILE } from '../runtimes/start-check/index.ts';
 import { isRestore } from './allowed.ts';
 import { findVersionChange } from './archive-actions.ts';
 import { planRecordedSettings } from './recorded-settings.ts';
+import { listRevoked } from './revocation.ts';
 import { getRound, isStart, type StartAction } from './rounds.ts';
 import { listWrites } from './safety/host-files.ts';
 import { listStartProblems } from './safety/start-problems.ts';
@@ -94,8 +95,9 @@ function chooseFallback(cluster: ClusterView, view: HostView, { start, earlier, 
     if (changedFiles.length > 0) return 'was-down';
     return listWrites(actionsOfRound).length > 0 || upgrade ? 'same-settings' : 'nothing-written';
   }
-  if (input.state.rotation !== undefined || listWrites(writes).some((file) => endsRevocations(view, file)))
-    return 'new-trust';
+  const admitsRevoked =
+    listRevoked(cluster).length > 0 && listWrites(writes).some((file) => endsRevocations(view, file));
+  if (input.state.rotation !== undefined || admitsRevoked) return 'new-trust';
   // A file without `before` is new or was not read, so it has no content to put back.
   if (canReverseFiles && changedFiles.some(({ before }) => before === undefined)) return 'unsafe-settings';
   return addsStartProblem(cluster, view, earlier, writes) ? 'unsafe-settings' : writes;

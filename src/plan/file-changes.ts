@@ -53,8 +53,8 @@ export function planHostFiles(cluster: ClusterView, view: HostView): HostFiles {
   const textFiles = isCertificatesOnly
     ? []
     : [...planRevocationList(cluster, view), ...wantedFiles.files.flatMap((file) => compareText(view, file))];
-  const replacesRevocations = textFiles.some(
-    ({ content, change }) => content.kind === 'revocations' && change === 'replace',
+  const closesConnections = textFiles.some(
+    ({ content }) => content.kind === 'revocations' && content.closesConnections,
   );
   const folders = isCertificatesOnly ? [] : [...planFolders(view), ...planFolderModes(view)];
   const modeChanges = isCertificatesOnly
@@ -83,7 +83,7 @@ export function planHostFiles(cluster: ClusterView, view: HostView): HostFiles {
       ...listRestartReasons(view, wantedFiles, textFiles, certificates.trustChanged),
     );
     if (hasOldTrust(cluster, view)) restart.push(t`it has not restarted since its trusted CAs changed`);
-    if (replacesRevocations) restart.push(t`connections with revoked certificates must be closed`);
+    if (closesConnections) restart.push(t`connections with revoked certificates must be closed`);
   } else if (missedNewCa(cluster, view)) restart.push(t`the trusted CA is read only at startup`);
   if (certificates.whileStopped) restart.push(t`its certificates are replaced while it is stopped`);
   return {

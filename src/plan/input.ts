@@ -5,6 +5,7 @@ import type { HostFacts } from '../base/facts.ts';
 import type { EtcdMember } from '../etcd/members.ts';
 import type { EtcdUsers } from '../etcd/users.ts';
 import type { Anchor, CertificateInfo } from '../pki/types.ts';
+import type { ClientKind } from '../profile/consumers.ts';
 import type { ReleasedArch } from '../profile/releases.ts';
 import type { KeyAlgorithm, Profile, ProfileHost } from '../profile/schema.ts';
 import type { Embedded } from '../runtimes/layout.ts';
@@ -34,6 +35,12 @@ export interface PlanInput extends JobInput {
   state: ControllerState;
   /** Where this computer has put the files of clients. */
   clientPlaces?: readonly ClientPlace[];
+  /** The client certificates that this computer has issued or copied. */
+  clientLog?: readonly { client: string; serial?: string; fingerprint: string; notAfter: number }[];
+  /** What this computer has installed for client programs. `user` is the account that `handoff etcdctl` named. */
+  installedClients?: readonly { kind: ClientKind; host: string; user?: string; certificate?: { client: string } }[];
+  /** Members without a revocation list do not get one in this run, because the restarts would cost the quorum. */
+  postponesRevocationList?: true;
   /** What is known of an external CA. Absent until something has to be signed, and for a self-signed CA. */
   authority?: AuthorityFacts;
   /**

@@ -36,7 +36,7 @@ import { listUnwritable } from './preflight/machine.ts';
 import { checkQuota } from './quota.ts';
 import { planRaftSnapshot } from './raft-snapshot.ts';
 import { canNeedRequests } from './requests.ts';
-import { listRevoked, noteRevocation } from './revocation.ts';
+import { getRevocations, listRevoked, noteRevocation } from './revocation.ts';
 import { planPhase } from './rotation-phases.ts';
 import { hasRunningMajority } from './safety/find-outage.ts';
 import { checkNextStarts } from './safety/next-start.ts';
@@ -81,6 +81,7 @@ function resolveValues(input: PlanInput, cluster: ClusterView): Plan['resolved']
   const keyAlgorithms = { ...input.state.resolved?.keyAlgorithms, ...input.authority?.keyAlgorithms };
   const archives = mergeResolvedArchives(input);
   const revoked = listRevoked(cluster);
+  const { ports: revocationPorts } = getRevocations(cluster);
   const { packageOnlyHosts } = toUpgradeTarget(cluster);
   return {
     token,
@@ -89,6 +90,7 @@ function resolveValues(input: PlanInput, cluster: ClusterView): Plan['resolved']
     ...(Object.keys(keyAlgorithms).length > 0 && { keyAlgorithms }),
     ...(Object.keys(archives).length > 0 && { archives }),
     ...(revoked.length > 0 && { revoked }),
+    ...(revocationPorts.length > 0 && { revocationPorts }),
     ...resolveDisks(cluster),
   };
 }

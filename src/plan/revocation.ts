@@ -1,6 +1,6 @@
 /**
- * Revoked client certificates: each member has a list of their serial numbers, and refuses them at the handshake. Clusters without
- * revoked certificates have neither list nor flag, since etcd refuses all clients while that file is missing. Pure.
+ * Revoked certificates: each member has a list of their serial numbers, which it reads at every handshake. A new cluster
+ * has the list from its start. An older one gets it with its first revocation, since the setting needs a restart. Pure.
  */
 
 import type { FileFact, HostFacts } from '../base/facts.ts';
@@ -8,17 +8,21 @@ import { formatCount, formatList } from '../base/format.ts';
 import { t } from '../base/language.ts';
 import { memoizeRecent } from '../base/memoize.ts';
 import { sha256 } from '../base/sha256.ts';
+import { unique } from '../base/unique.ts';
 import { readProcessSettings } from '../etcd/setting.ts';
+import { isManaged } from '../etcd/users.ts';
 import { parseCrl } from '../pki/crl.ts';
 import { readPem } from '../pki/pem.ts';
 import type { Anchor, CertificateInfo } from '../pki/types.ts';
-import { listClientsByRights } from '../profile/client-access.ts';
+import { hasLimitedClients, listClientsByRights } from '../profile/client-access.ts';
 import type { Layout } from '../runtimes/layout.ts';
 import { planAction } from './action.ts';
 import type { RevokedCertificate } from './controller-state.ts';
+import { listRunningPrograms } from './departures/holders.ts';
 import { type Findings, warn } from './finding.ts';
 import { chainsTo } from './leaves.ts';
 import { hasExternalCa } from './requests.ts';
+import { isStart } from './rounds.ts';
 import type { Action, FileChange } from './types.ts';
 import { type ClusterView, getTrustedCas, type HostView, tryInspect } from './view.ts';
 
@@ -86,16 +90,18 @@ function readList(file: FileFact | undefined): ReturnType<typeof parseCrl> {
 }
 
 export interface Revocations {
-  /** The entries of every member's CRL. If empty, the members have no CRL. */
+  /** The entries of every member's CRL. */
   revoked: RevokedCertificate[];
-  /** The ports on which one of these certificates would be accepted without the CRL. */
+  /** The ports that check the CRL. If empty, the members have none. */
   ports: Anchor[];
+  /** The ports on which one of these certificates would be accepted without the CRL. */
+  neededPorts: Anchor[];
 }
 
 /** The certificates that need a CRL entry: certificates of a CA that members no longer trust are refused anyway. */
 export const getRevocations = memoizeRecent(1, (cluster: ClusterView): Revocations => {
-  const serialInUse = findSerialInUse(cluster);
-  const revoked = listRevoked(cluster).filter(({ serial }) => serial !== serialInUse);
+  const serialsInUse = listSerialsInUse(cluster);
+  const revoked = listRevoked(cluster).filter(({ serial }) => !serialsInUse.includes(serial));
   // A former CA may be an intermediate below a trusted one. Members then still accept that former CA's certificates.
   const intermediates = [...Object.values(cluster.cas).flat(), ...cluster.formerCas].filter(
     ({ issuer, subject }) => issuer !== subject,
@@ -108,59 +114,112 @@ export const getRevocations = memoizeRecent(1, (cluster: ClusterView): Revocatio
   const trustedByPort = { client: getTrustedCas(cluster, 'client'), peer: getTrustedCas(cluster, 'peer') };
   const wouldAccept = (port: Anchor, { authorities }: RevokedCertificate) =>
     authorities.some((id) => isTrusted(id, trustedByPort[port]));
-  const ports = PORTS.filter((port) => revoked.some((each) => wouldAccept(port, each)));
-  return { revoked: revoked.filter((each) => ports.some((port) => wouldAccept(port, each))), ports };
+  const neededPorts = PORTS.filter((port) => revoked.some((each) => wouldAccept(port, each)));
+  return {
+    revoked: revoked.filter((each) => neededPorts.some((port) => wouldAccept(port, each))),
+    ports: choosePorts(cluster, neededPorts),
+    neededPorts,
+  };
 });
 
-/**
- * The serial number of the certificate with which this computer reaches the members, while an external CA has not
- * signed its successor. It must stay off the CRL, or no client would be left that could install the successor.
- */
-function findSerialInUse({ input }: ClusterView): string | undefined {
-  if (!hasExternalCa(input)) return undefined;
+const listPresentPorts = ({ hosts }: ClusterView): Anchor[] =>
+  PORTS.filter((port) => hosts.some((view) => getListPath(view, port) !== undefined));
+
+/** Members that start or restart anyway get the setting for both ports, so that no later revocation needs a restart. */
+function choosePorts(cluster: ClusterView, neededPorts: readonly Anchor[]): Anchor[] {
+  const { hosts, input } = cluster;
+  const presentPorts = listPresentPorts(cluster);
+  if (input.postponesRevocationList) return presentPorts;
+  const isSetUpAnew = !input.embedded && hosts.every(({ hasStarted, current }) => !hasStarted || !current);
+  if (isSetUpAnew || neededPorts.some((port) => !presentPorts.includes(port))) return [...PORTS];
+  // A setting that was deleted on all hosts comes back.
+  return PORTS.filter((port) => presentPorts.includes(port) || input.state.resolved?.revocationPorts?.includes(port));
+}
+
+/** Whether the members need a restart before they can refuse what is revoked. */
+export const lacksListSetting = (cluster: ClusterView): boolean =>
+  getRevocations(cluster).neededPorts.some((port) => !listPresentPorts(cluster).includes(port));
+
+/** Whether the member refuses every revoked certificate once these actions are applied. */
+export function isListInEffect(cluster: ClusterView, view: HostView, actions: readonly Action[]): boolean {
+  const ownActions = actions.filter(({ host }) => host === view.name);
+  const { neededPorts } = getRevocations(cluster);
+  const files = ownActions.flatMap((action) => (action.kind === 'files' ? action.files : []));
+  const path = view.layout.revocations;
+  const getsSetting = (port: Anchor) =>
+    ownActions.some(isStart) &&
+    files.some(({ content }) => content.kind === 'text' && new RegExp(`${port}.crl.file`, 'i').test(content.text));
+  const hasSettings = neededPorts.every((port) => getListPath(view, port) === path || getsSetting(port));
+  const hasList = files.some((file) => file.path === path) || planRevocationList(cluster, view).length === 0;
+  const serialsInUse = listSerialsInUse(cluster);
+  const awaitsSuccessor = listRevoked(cluster).some(({ serial, hasLeft }) => hasLeft && serialsInUse.includes(serial));
+  return hasSettings && hasList && !awaitsSuccessor;
+}
+
+/** The serial number of a client's certificate, while an external CA has not signed its successor. */
+function findUnreplacedSerial({ input }: ClusterView, client: string | undefined): string | undefined {
   const { clients, requests } = input.state;
-  const clientInUse = listClientsByRights(input.profile).find(({ commonName }) => clients[commonName] !== undefined);
-  if (clientInUse === undefined) return undefined;
-  const isSuccessorSigned = requests?.[`client/${clientInUse.commonName}`]?.certificatePem !== undefined;
-  if (isSuccessorSigned) return undefined;
-  return tryInspect(input, clients[clientInUse.commonName] ?? '')?.serial;
+  const isSuccessorSigned = requests?.[`client/${client}`]?.certificatePem !== undefined;
+  if (client === undefined || !hasExternalCa(input) || isSuccessorSigned) return undefined;
+  return tryInspect(input, clients[client] ?? '')?.serial;
+}
+
+/** The client as which this computer reaches the members. */
+const findOwnClient = ({ input: { profile, state } }: ClusterView): string | undefined =>
+  listClientsByRights(profile).find(({ commonName }) => state.clients[commonName] !== undefined)?.commonName;
+
+/**
+ * The certificates that stay off the CRL until they are replaced: this computer's own, or no client would be left that
+ * could install its successor, and those that a connected program shared with a host that has left.
+ */
+function listSerialsInUse(cluster: ClusterView): string[] {
+  const sharedSerials = listRunningPrograms(cluster.input.profile)
+    .flatMap(({ client }) => findUnreplacedSerial(cluster, client) ?? [])
+    .filter((serial) => listRevoked(cluster).some((each) => each.serial === serial && each.hasLeft));
+  return [findUnreplacedSerial(cluster, findOwnClient(cluster)) ?? [], sharedSerials].flat();
 }
 
 /** Writes the CRL, unless the host already has one with the same serial numbers. */
 export function planRevocationList(cluster: ClusterView, { layout, facts }: HostView): FileChange[] {
-  const { revoked } = getRevocations(cluster);
-  if (revoked.length === 0) return [];
+  const { revoked, ports } = getRevocations(cluster);
+  if (ports.length === 0) return [];
   const path = layout.revocations;
   const file = facts.files[path];
   // Only a binary (DER) file has `base64`. A list in PEM is always rewritten, since etcd 3.6 does not accept it.
   const serialsOnHost = file?.base64 === undefined ? undefined : readList(file)?.serials;
   const missing = revoked.filter(({ serial }) => !serialsOnHost?.includes(serial));
   const { conf: ownerAndMode } = layout;
-  const change = { path, content: { kind: 'revocations' as const, revoked }, ...ownerAndMode };
-  if (file === undefined) return [{ ...change, change: 'create' }];
+  const content = { kind: 'revocations' as const, revoked };
+  if (file === undefined) return [{ path, content, ...ownerAndMode, change: 'create' }];
   if (missing.length === 0 && serialsOnHost?.length === revoked.length) return [];
+  // etcd checks only new connections. Open ones must end if a key was stolen, or if they would gain access to all keys.
+  const { observed, profile } = cluster.input;
+  const liftsLimits = observed?.users !== undefined && isManaged(observed.users) && !hasLimitedClients(profile);
+  const closesConnections = missing.some(({ hasLeft }) => !hasLeft || liftsLimits);
   const reason =
     missing.length > 0
       ? t`is missing ${formatCount(missing.length, 'revoked certificate')}`
       : t`lists certificates that are not revoked`;
-  return [{ ...change, change: 'replace', reason }];
+  const newContent = { ...content, ...(closesConnections && { closesConnections }) };
+  return [{ path, content: newContent, ...ownerAndMode, change: 'replace', reason }];
 }
 
 /** Warns about the effect on clients when running members get a new CRL. */
 export function noteRevocation(cluster: ClusterView, actions: readonly Action[]): Findings {
+  // What leaves the profile has a finding of its own.
+  const addsRevocations = ({ content, change }: FileChange) =>
+    content.kind === 'revocations' &&
+    content.revoked.some(({ hasLeft }) => !hasLeft) &&
+    (change === 'create' || content.closesConnections);
   const isRestarted = (host: string) =>
     actions.some((action) => action.kind === 'restart' && action.wasRunning && action.host === host);
   const hosts = actions.flatMap((action) =>
-    action.kind === 'files' &&
-    action.files.some(({ content }) => content.kind === 'revocations') &&
-    isRestarted(action.host)
-      ? action.host
-      : [],
+    action.kind === 'files' && action.files.some(addsRevocations) && isRestarted(action.host) ? action.host : [],
   );
-  const serialInUse = findSerialInUse(cluster);
+  const serialInUse = findUnreplacedSerial(cluster, findOwnClient(cluster));
   const isOwnCertificateRevoked =
     cluster.input.state.resolved?.revoked?.some(({ serial }) => serial === serialInUse) === true;
-  const clients = [...new Set(getRevocations(cluster).revoked.flatMap(({ client }) => client ?? []))];
+  const clients = unique(getRevocations(cluster).revoked.flatMap(({ client, hasLeft }) => (!hasLeft && client) || []));
   return [
     hosts.length > 0 &&
       warn('certificates-revoked', hosts, {

@@ -278,4 +278,5 @@ export type Content =
   /** The pending key on that host. It is copied there if its checksum still matches, and never leaves the host. */
   | { kind: 'pending-key'; leaf: string; from: string; sha256: string }
   | { kind: 'trust'; anchor: Anchor }
-  | { kind: 'revocations'; revoked: Pick<RevokedCertificate, 'serial' | 'at'>[] };
+  /** `closesConnections`: the member has to restart, since etcd checks the list only for new connections. */
+  | { kind: 'revocations'; revoked: RevokedCertificate[]; closesConnections?: true };

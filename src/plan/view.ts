@@ -126,7 +126,7 @@ export function buildClusterView(originalInput: PlanInput): ClusterView {
     profileArg: quote(input.profileName ?? profile.name),
     hosts,
     state: getClusterState(input, hosts),
-    present: observed,
+    present: observed && leaving && allowed.leavingServes ? withServing(observed, leaving) : observed,
     leaving,
     serves: isServing(inputWithoutLeaver),
     allServe: observed?.members.every(({ name }) => observed.serving.includes(name)) === true,
@@ -137,6 +137,11 @@ export function buildClusterView(originalInput: PlanInput): ClusterView {
     formerCas,
   };
 }
+
+const withServing = (cluster: ObservedCluster, { name }: EtcdMember): ObservedCluster => ({
+  ...cluster,
+  serving: unique([...cluster.serving, name]),
+});
 
 function withoutMember({ leader, ...cluster }: ObservedCluster, { id, name }: EtcdMember): ObservedCluster {
   return {

@@ -106,15 +106,16 @@ const MEMBER = 'member (?:add|remove|replace|update)';
 const rebuiltCommand = (cluster: string, verbPattern: string) =>
   z.string().transform((value) => rebuildCommand(value, verbPattern, cluster));
 
-export const revokedCertificates = z.array(
-  z.object({
-    serial,
-    at: z.number(),
-    authorities: z.array(sha256),
-    client: displayText.optional(),
-    fingerprint: name.optional(),
-  } satisfies Fields<RevokedCertificate>),
-);
+const revokedCertificate = z.object({
+  serial,
+  at: z.number(),
+  authorities: z.array(sha256),
+  client: displayText.optional(),
+  fingerprint: name.optional(),
+  member: displayText.optional(),
+  hasLeft: isSet,
+} satisfies Fields<RevokedCertificate>);
+export const revokedCertificates = z.array(revokedCertificate);
 const resolved = z
   .object({
     token: name,
@@ -123,6 +124,7 @@ const resolved = z
     keyAlgorithms: z.record(word, name),
     archives: z.partialRecord(z.enum(RELEASED_ARCHES), z.object({ source: text, sha256, version: name })),
     revoked: revokedCertificates,
+    revocationPorts: z.array(anchor),
     disks: disksSchema,
   } satisfies Fields<Resolved>)
   .partial();

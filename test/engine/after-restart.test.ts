@@ -113,7 +113,12 @@ describe('three members', () => {
         for (const name of ['pi1', 'pi3'] as const) cluster.hosts[name].files.delete(RECORD_FILE);
       },
     ],
-    ['the previous settings admit a revoked client', 'certs revoke lab root', 'must be refused', async () => undefined],
+    [
+      'the previous settings admit a revoked client',
+      'certs revoke lab root',
+      'must be refused',
+      () => cluster.dropRevocationLists(),
+    ],
     [
       'the CA is being replaced',
       'replay lab',

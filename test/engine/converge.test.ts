@@ -209,7 +209,7 @@ describe('a run that changes the cluster', () => {
     [false, ['earlier', 'new']],
     [true, ['earlier']],
   ])('records a new revocation only with a whole plan; unfinished: %s', async (unfinished, expected) => {
-    const revoked = [{ serial: 'earlier' }, { serial: 'new' }];
+    const revoked = ['earlier', 'new'].map((serial) => ({ serial, authorities: [] }));
     state.revocation = { certificates: revoked.slice(1) } as never;
     const save = vi.spyOn(state, 'saveResolved').mockRejectedValue(new WizardError('state', 'It ends here.'));
     await run([plan(['mend:a'], { unfinished, resolved: { revoked } } as never)]);

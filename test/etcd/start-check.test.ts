@@ -108,6 +108,42 @@ describe('a member with its log', () => {
     expect(existsSync(join(dataDir, 'member/left-out'))).toBe(false);
   });
 
+  /** Every other member makes etcdctl fail with this error. */
+  const failWith = (error: string) =>
+    writeFileSync(join(folder, 'etcdctl'), `#!/bin/sh\necho '${error}' >&2; exit 1\n`);
+  const CLOSED = 'connection error: desc = "error reading server preface: EOF"';
+
+  it('does not start while its certificate is refused as revoked, even once nobody answers', () => {
+    failWith(CLOSED);
+    expect(check()).toBe('left out');
+    answer(undefined);
+    expect(check()).toBe('left out');
+    answer({ clusterId: CLUSTER_ID, peerUrls: [member.peerUrl, ...others] });
+    expect(check()).toBe('starts');
+  });
+
+  it('reads the refusal from the debug log of etcdctl 3.4', () => {
+    failWith('desc = "transport is closing" {"error":"all SubConns are in TransientFailure"}');
+    expect(check()).toBe('left out');
+  });
+
+  it.each([
+    '{"error":"all SubConns are in TransientFailure"}',
+    'transport: authentication handshake failed: read: connection reset by peer',
+    'error reading server preface: remote error: tls: expired certificate',
+    'transport: Error while dialing: connect: connection refused',
+  ])('starts after the error "%s"', (error) => {
+    failWith(error);
+    expect(check()).toBe('starts');
+  });
+
+  it('starts only with a revocation list that it can read', () => {
+    const list = join(folder, 'revoked.crl');
+    expect(check({ ETCD_CLIENT_CRL_FILE: list })).toContain('etcd-wizard replay');
+    writeFileSync(list, 'x');
+    expect(check({}, 'etcd', `--client-crl-file=${list}`)).toBe('starts');
+  });
+
   it('does not start after a rescue without it, even once nobody answers, until it has new data', () => {
     answer({ clusterId: '4711', peerUrls: others });
     expect(check()).toBe('left out');

@@ -75,7 +75,7 @@ export interface EtcdTls extends SecureServerOptions {
   /** Reads certificate and key anew for each connection, as etcd does. */
   readPair?: () => { cert: string; key: string };
   /** A list of revoked certificates. etcd reads it after the handshake, and closes without a word. */
-  revoked?: Buffer | undefined;
+  readRevoked?: () => Buffer | undefined;
 }
 
 /** OpenSSL takes milliseconds to read a key, and each test of a fake cluster starts the same members again. */
@@ -102,9 +102,10 @@ export function etcdServer(
   const server = secure ?? createHttp2Server();
   server.on('stream', (stream, headers) => answer(stream, headers[':path'] ?? '', headers));
   server.on('secureConnection', (socket: TLSSocket) => {
-    if (pair?.revoked === undefined) return;
+    const revoked = pair?.readRevoked?.();
+    if (revoked === undefined) return;
     const { serialNumber } = socket.getPeerCertificate();
-    if (serialNumber && pair.revoked.includes(serialNumber, 'hex')) socket.destroy();
+    if (serialNumber && revoked.includes(serialNumber, 'hex')) socket.destroy();
   });
   // With `allowHTTP1`, as etcd tells its version. Node would also hand the calls to a listener for requests.
   if (pair?.allowHTTP1)

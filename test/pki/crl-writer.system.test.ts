@@ -10,7 +10,7 @@ import { toPem } from '../../src/pki/pem.ts';
 import { credentialsOf, TestCluster } from '../health/cluster.ts';
 import { type EtcdVersion, findEtcd } from '../setup/etcd.ts';
 
-const versions: EtcdVersion[] = ['3.4', '3.5'];
+const versions: EtcdVersion[] = ['3.4', '3.5', '3.6'];
 const binaries = new Map(
   await Promise.all(versions.map(async (version) => [version, await findEtcd(version)] as const)),
 );
@@ -35,8 +35,8 @@ describe.each(versions)('a revocation list and etcd %s', (version) => {
         .finally(() => client.close());
     };
     const path = join(folder, LIST);
-    // Long ago: no release asks how old the list is.
-    await writeFile(path, writeCrl('test', [{ serial: 'F1AB', at: Date.UTC(2001, 0) }]));
+    // The empty list is dated 1970: no release asks how old it is.
+    await writeFile(path, writeCrl('test', []));
     cluster.start('m1');
     const wait = { signal: new AbortController().signal, timeoutMs: 20_000, emit: () => undefined };
     await waitForQuorum({ members, credentials }, wait);
@@ -45,7 +45,7 @@ describe.each(versions)('a revocation list and etcd %s', (version) => {
     await writeFile(path, writeCrl('test', revoked));
     expect([await isLetIn(lost), await isLetIn(credentials)]).toEqual([false, true]);
     await writeFile(path, toPem('X509 CRL', await readFile(path)));
-    expect([await isLetIn(lost), await isLetIn(credentials)], 'as PEM, until 3.5').toEqual([false, true]);
+    expect([await isLetIn(lost), await isLetIn(credentials)], 'as PEM, until 3.5').toEqual([false, version !== '3.6']);
     await rm(path);
     expect(await isLetIn(credentials)).toBe(false);
   });

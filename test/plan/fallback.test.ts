@@ -15,13 +15,13 @@ const updatesMember =
   (host: string): Change =>
   ({ actions }) =>
     actions.unshift({ id: `member-update:${host}`, kind: 'member-update', host } as Action);
-const addsRevocations: Change = (plan, { hosts }) => {
-  const { content } = getSettings(plan);
-  if (content.kind === 'text') content.text += `ETCD_CLIENT_CRL_FILE=${hosts[1]?.layout.revocations}\n`;
+const keepsRevocations: Change = (_, { input }) => {
+  input.state.resolved = { ...input.state.resolved, revoked: [{ serial: '01', at: 0, authorities: [] }] };
 };
-const keepsRevocations: Change = (plan, cluster) => {
-  addsRevocations(plan, cluster);
-  getSettings(plan).before += `ETCD_CLIENT_CRL_FILE=${cluster.hosts[1]?.layout.revocations}\n`;
+const addsRevocations: Change = (plan, cluster) => {
+  keepsRevocations(plan, cluster);
+  const settings = getSettings(plan);
+  settings.before = settings.before?.replace(/^.*_CRL_FILE.*\n/gm, '');
 };
 const combine =
   (...changes: Change[]): Change =>

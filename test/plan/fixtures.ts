@@ -467,7 +467,7 @@ function putFiles(world: World, facts: HostFacts, action: ActionOf<'files'>): vo
     if (bytes === undefined) throw new Error(`nothing to write to ${path}`);
     facts.files[path] = { ...base, sha256: sum(bytes), ...(content.kind !== 'key' && { content: bytes }) };
   }
-  const isTrust = ({ content: { kind } }: FileChange) => kind === 'trust' || kind === 'revocations';
+  const isTrust = ({ content }: FileChange) => content.kind === 'trust' || 'closesConnections' in content;
   if (action.files.some((file) => isTrust(file) && file.change === 'replace' && file.reason))
     state.unreadTrust = [...(state.unreadTrust ?? []), action.host];
   for (const [id, { certificatePem, keyPem }] of issued) state.issued[id] = { certificatePem, keySha256: sum(keyPem) };

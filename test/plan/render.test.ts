@@ -13,7 +13,7 @@ describe('the printed plan', () => {
       '  this computer  create self-signed client and peer CAs',
       '  this computer  issue the client certificate root',
       'Distribute',
-      '  pi1 pi2 pi3    write certificates and keys in /etc/etcd/ssl, /etc/etcd/etcd.conf, /etc/etcd-wizard/start-check.sh, /etc/systemd/system/etcd.service  (33 files)',
+      '  pi1 pi2 pi3    write certificates and keys in /etc/etcd/ssl, /etc/etcd/revoked.crl, /etc/etcd/etcd.conf, /etc/etcd-wizard/start-check.sh, /etc/systemd/system/etcd.service  (36 files)',
       '  pi1 pi2 pi3    measure disk speed in /var/lib/etcd/homelab',
       'Start',
       '  pi1 pi2 pi3    start the member together with the others',

@@ -26,7 +26,7 @@ it.each([false, true])('is refused by every member, restarted one by one (cut of
   // Only a restart ends connections that are open, and etcd's settings do not show that one is missing.
   expect(complete(world, isCut)).toEqual(steps);
   for (const name of ['pi1', 'pi2', 'pi3'])
-    expect(readHost(world, name)).toEqual({ serials: [first, second], client: true, peer: false });
+    expect(readHost(world, name)).toEqual({ serials: [first, second], client: true, peer: true });
 });
 
 it('gives a host another pair where its own is revoked, together with the list', () => {
@@ -46,11 +46,8 @@ it('gives a host another pair where its own is revoked, together with the list',
   expect(serialOf(state.issued['pi2/client']?.certificatePem)).not.toBe(own);
 });
 
-it('counts at the peer port, too, where one CA signs for both', () => {
-  const world = healthyWorld({ ca: { source: 'self-signed', peers: 'same' } });
-  revoke(world, 'root');
-  complete(world);
-  expect(readHost(world, 'pi2')).toMatchObject({ client: true, peer: true });
+it('gives a new cluster an empty list on both ports', () => {
+  expect(readHost(healthyWorld(), 'pi2')).toEqual({ serials: [], client: true, peer: true });
 });
 
 it('stays revoked when a computer with older records replays', () => {
@@ -72,7 +69,7 @@ it('puts a list back that is missing, without a restart', () => {
   expect(complete(world)).toEqual(['files:pi2']);
 });
 
-it('needs no list once members trust another CA alone', () => {
+it('empties the list once members trust another CA alone', () => {
   const world = healthyWorld();
   revoke(world, 'root');
   complete(world);
@@ -80,7 +77,7 @@ it('needs no list once members trust another CA alone', () => {
   state.formerCas = [state.ca.client?.certificatePem ?? ''];
   state.ca.client = { certificatePem: fakeCa('client', 'homelab', 'new'), hasKey: true };
   complete(world);
-  expect(readHost(world, 'pi3')).toMatchObject({ client: false });
+  expect(readHost(world, 'pi3')).toMatchObject({ serials: [] });
   expect(state.resolved?.revoked).toHaveLength(1);
 });
 

@@ -70,6 +70,7 @@ describe('a stacked cluster before kubeadm runs', () => {
         'healthcheck-client.key',
         'peer.crt',
         'peer.key',
+        'revoked.crl',
         'server.crt',
         'server.key',
       ].map((name) => `${PKI}/${name}`),

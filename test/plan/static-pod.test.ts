@@ -197,6 +197,7 @@ describe('a cluster of static pods that is taken down', () => {
       '/etc/kubernetes/pki/apiserver-etcd-client.crt',
       '/etc/kubernetes/pki/apiserver-etcd-client.key',
       '/etc/kubernetes/pki/etcd/ca.crt',
+      '/etc/kubernetes/pki/etcd/revoked.crl',
       DROP_IN,
       '/etc/kubernetes/etcd-wizard/kubelet.yaml',
       'daemon-reload:pi1',

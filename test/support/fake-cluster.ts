@@ -160,6 +160,18 @@ export class FakeCluster extends Home {
     this.#report(name);
   }
 
+  /** Makes it a cluster that was set up without a revocation list, as up to 1.7.0. */
+  async dropRevocationLists(): Promise<void> {
+    for (const { files } of Object.values(this.hosts)) {
+      const conf = files.get(CONF);
+      if (conf) files.set(CONF, { ...conf, text: conf.text?.replace(/^.*_CRL_FILE.*\n/gm, '') });
+      files.delete('/etc/etcd/revoked.crl');
+    }
+    const { token = '', versions = {} } = (await this.state.read()).resolved ?? {};
+    await this.state.saveResolved({ token, versions });
+    this.refresh();
+  }
+
   /** Each test begins with the present state of the home, the hosts and the cluster. */
   async checkpoint(): Promise<void> {
     this.#checkpoint = await this.#keep();
@@ -322,7 +334,7 @@ export class FakeCluster extends Home {
     const { files } = this.hosts[name];
     const settings = readSettings(files);
     const read = (setting: string) => files.get(settings[setting] ?? '')?.text ?? '';
-    const revoked = files.get(settings.ETCD_CLIENT_CRL_FILE ?? '')?.bytes;
+    const readRevoked = () => files.get(settings.ETCD_CLIENT_CRL_FILE ?? '')?.bytes;
     const readTls = (prefix: string) => ({
       readPair: () => ({ cert: read(`ETCD_${prefix}CERT_FILE`), key: read(`ETCD_${prefix}KEY_FILE`) }),
       ca: trustLikeGo(read(`ETCD_${prefix}TRUSTED_CA_FILE`)),
@@ -333,7 +345,7 @@ export class FakeCluster extends Home {
     this.data.add(name);
     await this.etcd.halt(name);
     await this.etcd.run(name, this.installed.get(name) ?? VERSION, settings, {
-      client: { ...readTls(''), revoked },
+      client: { ...readTls(''), readRevoked },
       peer: readTls('PEER_'),
     });
   }

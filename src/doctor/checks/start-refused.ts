@@ -3,7 +3,8 @@
 import type { LogLine } from '../evidence.ts';
 
 export const WAL_MISSING = /Start check: \S+ does not start: its write-ahead log is missing/;
-export const LEFT_OUT = /Start check: \S+ does not start: the cluster at \S+ was restored or rescued without it/;
+export const LEFT_OUT =
+  /Start check: \S+ does not start: the cluster at \S+ (?:was restored or rescued without it|rejects its certificate)/;
 
 /** systemd reports such a refusal as a failed ExecStartPre= command, which is no fault of the unit. */
-export const isStartRefusal = ({ raw }: LogLine): boolean => WAL_MISSING.test(raw) || LEFT_OUT.test(raw);
+export const isStartRefusal = ({ raw }: LogLine): boolean => /Start check: \S+ does not start: /.test(raw);

@@ -22,12 +22,12 @@ type FilesAction = ActionOf<'files'>;
 const STOP_TIMEOUT_MS = 90_000;
 
 /**
- * Whether the content is a CA bundle or a CRL, which takes effect with the member's next start. Members that
+ * Whether the content is a CA bundle or a CRL that takes full effect only with the member's next start. Members that
  * etcd-wizard did not set up keep their own CA files, which are written as `text`.
  */
 const isTrust = (content: Content): boolean =>
   content.kind === 'trust' ||
-  content.kind === 'revocations' ||
+  (content.kind === 'revocations' && content.closesConnections === true) ||
   (content.kind === 'text' && content.text.startsWith('-----BEGIN CERTIFICATE-----'));
 
 export const needsCa = ({ files }: FilesAction): boolean =>
@@ -133,10 +133,10 @@ export async function putFiles(context: ApplyContext, action: FilesAction): Prom
 }
 
 async function renderRevocations({ profile }: ApplyContext, { files }: FilesAction): Promise<Buffer> {
-  const revoked = files.flatMap(({ content }) => (content.kind === 'revocations' ? content.revoked : []));
-  if (revoked.length === 0) return Buffer.of();
+  const [list] = files.flatMap(({ content }) => (content.kind === 'revocations' ? content : []));
+  if (list === undefined) return Buffer.of();
   const { writeCrl } = await import('../../pki/crl-writer.ts');
-  return writeCrl(`${profile.name} revoked certificates`, revoked);
+  return writeCrl(`${profile.name} revoked certificates`, list.revoked);
 }
 
 /** Records of certificates from an external CA, with the checksums of the keys that were created for their CSRs. */

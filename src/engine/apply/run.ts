@@ -40,14 +40,19 @@ import { keepVoters } from './voters.ts';
 
 const SENDS_AT_ONCE = 6;
 
-/** @throws WizardError of the failed action; completed actions stay, and the next run continues from there */
-export async function applyPlan(context: ApplyContext): Promise<void> {
+/**
+ * @param beforeHosts runs once this computer has done its part
+ * @throws WizardError of the failed action; completed actions stay, and the next run continues from there
+ */
+export async function applyPlan(context: ApplyContext, beforeHosts?: () => Promise<void>): Promise<void> {
   const { actions } = context.plan;
   for (const action of actions.filter(({ host }) => host === 'controller'))
     if (!isStart(action)) await applyStep(context, action);
 
   // Asks for a passphrase and detects an unusable key before any host is changed.
   if (actions.some((action) => action.kind === 'files' && needsCa(action))) await context.authority();
+
+  await beforeHosts?.();
 
   // Archives are sent first, so that a failure occurs before any restart. Only a few go at once, since this computer
   // sends each in full.
@@ -126,7 +131,7 @@ async function applyOneByOne(context: ApplyContext, turns: readonly Turn[]): Pro
   for (const [index, turn] of turns.entries()) {
     const { host, start } = turn;
     if (start === undefined) continue;
-    if (start.kind === 'restart' && start.wasRunning) await assertQuorumWithout(context, host);
+    if (start.kind === 'restart' && start.wasRunning) await assertQuorumWithout(withLeaver(context, start), host);
     const baselines = await rememberMembers(context, [turn]);
     await prepareHost(context, turn);
     // The health check after this start does not wait for members that are down until a later step.
@@ -140,6 +145,13 @@ async function applyOneByOne(context: ApplyContext, turns: readonly Turn[]): Pro
       startMember(context, action, baselines, membersStillDown);
     await perform(context, start, () => startOrGoBack(context, [start], startOnce));
   }
+}
+
+/** A member is removed in round 0. In a restart before that, it still counts toward the quorum. */
+function withLeaver(context: ApplyContext, start: StartAction): ApplyContext {
+  const { profile, operation } = context;
+  if (getRound(start) >= 0 || operation.formerHost === undefined) return context;
+  return { ...context, profile: { ...profile, hosts: [...profile.hosts, operation.formerHost] } };
 }
 
 /** Hosts that join only after this start. */

@@ -64,7 +64,9 @@ export async function listIssuedClients(
     if (row.issuerKeyId !== undefined && !trustedKeyIds.includes(row.issuerKeyId)) return { isRevoked: true };
     // A member that could not be read counts as accepting it only while the revocation is unfinished.
     // `operations` are the unfinished runs, and `decided.client` is the client that such a run revokes.
-    const isUnfinished = operations.some(({ decided }) => decided.client === row.client);
+    const isUnfinished = operations.some(
+      ({ kind, decided }) => kind === 'revocation' && (decided.client ?? row.client) === row.client,
+    );
     const accepts = (serials: readonly string[] | undefined) => (serials ? !serials.includes(serial) : isUnfinished);
     const acceptedBy = [...refused].filter(([, serials]) => accepts(serials)).map(([member]) => member);
     return acceptedBy.length > 0 ? { isRevoked: false, acceptedBy } : { isRevoked: true };

@@ -41,7 +41,9 @@ export const certs: Feature = {
   journal: {
     revocation: {
       describe: ({ decided }) =>
-        t`Revoking the certificates of ${decided.client} has not finished: some members may still accept them.`,
+        decided.client === undefined
+          ? t`Revoking the certificates of a removed client or host has not finished: some members may still accept them.`
+          : t`Revoking the certificates of ${decided.client} has not finished: some members may still accept them.`,
       isFinishedByReplay: true,
     },
     renewal: { describe: () => t`Certificate renewal has not finished.` },

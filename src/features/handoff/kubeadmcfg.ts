@@ -59,7 +59,12 @@ export async function renderMemberFile(
   }
   const api = format === 'v1beta3' ? 'v1beta3' : 'v1beta4';
   return {
-    content: renderKubeadmcfg(profile, member, { version, token }, api).trimEnd(),
+    content: renderKubeadmcfg(
+      profile,
+      member,
+      { version, token, revocations: resolved?.revocationPorts },
+      api,
+    ).trimEnd(),
     notes: [
       API_NOTES[api],
       t`The wizard has already set up ${member} as kubeadm would with this file. Use it for reference, or to continue without the wizard.`,

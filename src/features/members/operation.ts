@@ -35,6 +35,8 @@ export function createMemberChange(request: MemberChange): Operation {
     allowed: {
       changesMembers: true,
       leaving: leavingId,
+      leavingName: leaves?.name,
+      leavingServes: request.leavingServes,
       joining: joins,
       absentMembers: skipped,
       isMidMove,
@@ -78,7 +80,7 @@ export function createMemberChange(request: MemberChange): Operation {
       const isRemovedWithoutShutdown = !retires && !joins && leavingId !== undefined;
       if (!isRemovedWithoutShutdown) return lines;
       return [
-        t`▲ The profile has no login for ${leaves.name}, so its host was not touched. Stop and disable etcd there, and delete its keys, which still work.`,
+        t`▲ The profile has no login for ${leaves.name}, so its host was not touched. Stop and disable etcd there.`,
         ...lines,
       ];
     },

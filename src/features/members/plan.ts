@@ -15,14 +15,18 @@ import { readClusterName } from '../../etcd/render.ts';
 import { planAction } from '../../plan/action.ts';
 import { getPresentVersion } from '../../plan/archive-actions.ts';
 import { type Findings, flattenFindings, note, stop, warn } from '../../plan/finding.ts';
+import { buildFilesAction } from '../../plan/host-actions.ts';
 import { planJobRemovals } from '../../plan/host-jobs.ts';
 import type { OperationPlan } from '../../plan/operation.ts';
 import { planGuardRemoval } from '../../plan/package-guard.ts';
 import { listAdopted, noteKept, stopForAdopted } from '../../plan/preflight/adopted.ts';
+import { lacksListSetting, planRevocationList } from '../../plan/revocation.ts';
+import { getRound, isStart } from '../../plan/rounds.ts';
+import { findOutage } from '../../plan/safety/find-outage.ts';
 import { planMemberStop, planMoveAside } from '../../plan/stop-member.ts';
-import type { Action } from '../../plan/types.ts';
+import type { Action, FileChange } from '../../plan/types.ts';
 import { adviseSystemUpgrade, formatUpgradeCommand, toUpgradeTarget } from '../../plan/upgrade-command.ts';
-import type { ClusterView } from '../../plan/view.ts';
+import type { ClusterView, HostView } from '../../plan/view.ts';
 import type { ProfileHost } from '../../profile/schema.ts';
 import { getLayout, getRuntime } from '../../runtimes/index.ts';
 import { listDataFolders } from '../../runtimes/layout.ts';
@@ -73,10 +77,47 @@ function arrange(cluster: ClusterView, change: MemberChange, actions: Action[]):
   const removal = planRemoval(cluster);
   const joining = (change.joins ?? []).flatMap((name) => cluster.hosts.filter((view) => view.name === name));
   const isRemoval = joining.length === 0;
-  if (isRemoval)
-    // If some members are down, no remaining member's files change. The next replay updates all of them together.
-    return [...removal, ...(change.skipped ? [] : actions), ...planRetirement(cluster)];
-  return [...removal, ...planRetirement(cluster), ...arrangeJoins(cluster, joining, actions)];
+  if (!isRemoval) return [...removal, ...planRetirement(cluster), ...arrangeJoins(cluster, joining, actions)];
+  const updates = change.skipped ? keepRevocations(cluster, actions) : actions;
+  const restartingLast = [...removal, ...updates, ...planRetirement(cluster)];
+  if (!change.retires || findOutage(cluster, restartingLast) === undefined) return restartingLast;
+  const restartingFirst = [...restartBeforeRemoval(cluster, updates), ...removal, ...planRetirement(cluster)];
+  return findOutage(cluster, restartingFirst) === undefined ? restartingFirst : restartingLast;
+}
+
+/**
+ * If some members are down, the others get only the revocation list, where that needs no restart. The next replay
+ * updates all of them together.
+ */
+function keepRevocations(cluster: ClusterView, actions: readonly Action[]): Action[] {
+  const onController = actions.filter(({ host }) => host === 'controller');
+  if (lacksListSetting(cluster)) return onController;
+  return [...onController, ...cluster.hosts.flatMap((view) => planListUpdate(cluster, view))];
+}
+
+function planListUpdate(cluster: ClusterView, view: HostView): Action[] {
+  const files = planRevocationList(cluster, view);
+  const reasons = files.map(() => t`certificates were revoked`);
+  return buildFilesAction(view, { files, reasons }).map((action) => ({ ...action, id: `${action.id}:revocations` }));
+}
+
+/**
+ * Two members cannot restart without an outage, so they do it while the third one still votes. Its certificates go on
+ * their revocation list only after its removal.
+ */
+function restartBeforeRemoval(cluster: ClusterView, actions: readonly Action[]): Action[] {
+  const restarted = cluster.hosts.filter(({ name }) => actions.some((each) => isStart(each) && each.host === name));
+  const spareLeaver = (file: FileChange): FileChange => {
+    if (file.content.kind !== 'revocations') return file;
+    const revoked = file.content.revoked.filter(({ member }) => member !== cluster.input.allowed.leavingName);
+    return { ...file, content: { ...file.content, revoked } };
+  };
+  const reordered = actions.map((action): Action => {
+    if (getRound(action) !== 1 || restarted.every(({ name }) => name !== action.host)) return action;
+    const early = { ...action, round: -1 };
+    return early.kind === 'files' ? { ...early, files: early.files.map(spareLeaver) } : early;
+  });
+  return [...reordered, ...restarted.flatMap((view) => planListUpdate(cluster, view))];
 }
 
 const planRemoval = ({ leaving }: ClusterView): Action[] =>
@@ -117,7 +158,7 @@ function describeChange(
       inspectedOldHost === undefined &&
       warn('former-host-off', [retires], {
         what: t`${retires.name} could not be reached or inspected, so etcd will not be shut down on that host.`,
-        why: t`If the host comes back, its etcd will find that it is no longer a member and serve no requests. Disable the service on that host.`,
+        why: t`If the host comes back, the members reject it. Disable the service on that host.`,
       }),
     skipped !== undefined &&
       warn('members-off', skipped, {

@@ -57,12 +57,16 @@ export async function settleMembers(
   const hosts = profile.hosts.filter(
     ({ name }) => participants.some((member) => member.name === name) && !skipped.includes(name),
   );
+  // A removed member's host is no longer in the profile, so its member has not been asked yet.
+  const formerHost = isRemoval && leaving && transports.has(request.retires?.name ?? '') ? request.retires : undefined;
+  const withFormerHost = formerHost && { ...options, profile: { ...profile, hosts: [...hosts, formerHost] } };
+  const { serving } = (withFormerHost && (await observe(withFormerHost, transports, false))) ?? observed;
   return {
     // `isMidMove`: an earlier `member update` has not finished.
     hosts: request.isMidMove ? hosts.map((host) => toPresentAddress(host, stayingMembers)) : hosts,
     ...(request.joins && { joins: orderJoins(request.joins, participants, stayingMembers) }),
     ...(skipped.length > 0 && { skipped }),
-    ...(leaving && { leavingId: leaving.id, leavingServes: observed.serving.includes(leaving.name) }),
+    ...(leaving && { leavingId: leaving.id, leavingServes: serving.includes(leaving.name) }),
   };
 }
 

@@ -29,11 +29,10 @@ import { isBlocked } from '../finding.ts';
 import type { PlanInput } from '../input.ts';
 import type { OperationPlan } from '../operation.ts';
 import { planCluster } from '../plan.ts';
-import { listRevoked } from '../revocation.ts';
 import { withoutAbsentHosts } from '../skipped-hosts.ts';
 import type { Action, Plan } from '../types.ts';
-import { buildClusterView, type ClusterView, tryInspect } from '../view.ts';
-import { describeChanges, type LossContext } from './changes.ts';
+import { buildClusterView, type ClusterView } from '../view.ts';
+import { describeChanges, matchesField } from './changes.ts';
 import { applyOwnEdit, type History } from './history.ts';
 import { canKeep, isFirstSetup, noteUnappliedFields, planKeepingSettings } from './keep-settings.ts';
 import { checkAuthorities, listUnseenChanges, readSettings, type Settings, stopForProfile } from './outdated.ts';
@@ -95,7 +94,7 @@ function planInScope(input: PlanInput, operation: OperationPlan | undefined, his
   const canPull = isProfileOutdated && !profileByPath;
   const nextCommand = canPull ? `etcd-wizard profile pull ${cluster.profileArg}` : replayCommand;
   const plan = planKeepingSettings(input, operation, { effectiveSettings, keptSettings, nextCommand });
-  const lossContext = createLossContext(cluster, history, record);
+  const lossContext = { backups: history.backupCounts };
 
   // An outdated CA or profile is reported alone. Other findings would only be its consequences, with advice that undoes more.
   const outdatedCa = record && checkAuthorities(cluster, record);
@@ -143,17 +142,20 @@ function decideScope(input: PlanInput, { cluster, operation, settings, history }
   return { unseenChanges, keptSettings: differences.filter((each) => !mustApply(each, input, settings, history)) };
 }
 
+const takesAccessAway = (change: Difference): boolean =>
+  dropsClientHost(change) || (matchesField('certificates.clients.*', change) && change.to === undefined);
+
 /** The changes to the cluster that the profile lacks. */
 function listNewerChanges(cluster: ClusterView, settings: Settings, history: History): Difference[] {
   const { savedProfile, profileByPath, seenRecord } = history;
   const { record } = settings;
   if (savedProfile) return listUnseenChanges(cluster, settings, savedProfile, seenRecord);
   if (!profileByPath || !record) return [];
-  const context = createLossContext(cluster, history, record);
+  const context = { backups: history.backupCounts };
   return listUndoingChanges(
     record,
     profileByPath,
-    (change) => describeChanges([change], context)[0]?.loss !== undefined,
+    (change) => takesAccessAway(change) || describeChanges([change], context)[0]?.loss !== undefined,
   );
 }
 
@@ -234,28 +236,7 @@ function buildNextRecord(
   return { previousRecord: record, profile, replaced, changesSettings, isProfileOutdated };
 }
 
-/** What `describeChanges` needs in order to say what a changed setting takes away. */
-function createLossContext(
-  cluster: ClusterView,
-  { wantedProfile, backupCounts }: History,
-  record: FoundRecord | undefined,
-): LossContext {
-  const { input, profileArg } = cluster;
-  // Whether the client may still have a certificate that is not revoked.
-  const isValid = (name: string) => {
-    const revocations = listRevoked(cluster);
-    const knownCertificates = [
-      tryInspect(input, input.state.clients[name] ?? '') ?? [],
-      record?.clients.filter(({ client }) => client === name) ?? [],
-    ].flat();
-    // If no certificate of the client is known, only a revocation under its name shows that it has no access.
-    if (knownCertificates.length === 0) return revocations.every(({ client }) => client !== name);
-    return knownCertificates.some(({ serial }) => revocations.every((each) => each.serial !== serial));
-  };
-  return { profile: wantedProfile, profileArg, backups: backupCounts, isValid };
-}
-
-/** The only action of a replay whose changes touch no other file, such as a removed client or the validity of future certificates. */
+/** The only action of a replay whose changes touch no other file, such as the validity of future certificates. */
 export const planRecord = (): Action[] =>
   planAction('record-settings', 'controller', {
     title: t`record the new settings on the members`,

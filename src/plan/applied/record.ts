@@ -8,6 +8,7 @@ import { groupBy } from '../../base/group.ts';
 import { parseJson } from '../../base/objects.ts';
 import { isPlainPath } from '../../etcd/data-disk.ts';
 import { CONFIGURATIONS } from '../../etcd/render.ts';
+import { memberName } from '../../profile/fields.ts';
 import { CLIENT_NAME } from '../../profile/names.ts';
 import { parseApplied } from '../../profile/parse.ts';
 import type { Profile } from '../../profile/schema.ts';
@@ -25,6 +26,7 @@ export const BEFORE_FIRST = 0;
 export const MAX_SERIAL = 1_000_000_000;
 /** These limits keep the file small enough to be read with a host's facts. */
 export const MAX_CLIENTS = 500;
+export const MAX_MEMBER_CERTIFICATES = 200;
 export const MAX_REPLACED_VALUES = 200;
 
 const profileField = z.unknown().transform((file, context): Profile => {
@@ -42,6 +44,14 @@ export const disksSchema = z.record(z.string(), z.array(z.string().refine(isPlai
 const replacedValue = z.object({ path: z.array(z.string()).readonly(), value: z.unknown().optional() });
 export type ReplacedValue = z.output<typeof replacedValue>;
 
+const certificateFields = {
+  serial: z.string().regex(/^[0-9A-F]{1,64}$/),
+  // Epoch milliseconds, within the range of a Date.
+  notAfter: z.int().min(0).max(8e15),
+};
+const memberCertificate = z.object({ member: memberName, ...certificateFields });
+export type MemberCertificate = z.output<typeof memberCertificate>;
+
 const recordSchema = z.object({
   format: z.literal(1),
   serial,
@@ -58,13 +68,13 @@ const recordSchema = z.object({
     .array(
       z.object({
         client: z.string().regex(CLIENT_NAME),
-        serial: z.string().regex(/^[0-9A-F]{1,64}$/),
+        ...certificateFields,
         fingerprint: z.string().regex(/^SHA256:[\w+/=:]{1,200}$/),
-        // Epoch milliseconds, within the range of a Date.
-        notAfter: z.int().min(0).max(8e15),
       }),
     )
     .max(MAX_CLIENTS),
+  /** The certificates that members have had, so that any computer can revoke them when a host is gone. */
+  members: z.array(memberCertificate).max(MAX_MEMBER_CERTIFICATES).optional(),
   disks: disksSchema.optional(),
   /** The values that were replaced since a profile given by its path last agreed with the cluster. */
   replaced: z
@@ -124,10 +134,11 @@ export function formatRecord({
   authorities,
   rotation,
   clients,
+  members,
   disks,
   replaced,
 }: AppliedRecord): string {
   const omitLocalSshFields = (key: string, value: Record<string, unknown>) =>
     key === 'ssh' ? { user: value.user, port: value.port } : value;
-  return `${JSON.stringify({ format, serial, date, version, profile, authorities, rotation, clients, disks, replaced }, omitLocalSshFields)}\n`;
+  return `${JSON.stringify({ format, serial, date, version, profile, authorities, rotation, clients, members, disks, replaced }, omitLocalSshFields)}\n`;
 }

@@ -35,7 +35,8 @@ export interface ModelMember {
 
 export function buildModel(cluster: ClusterView): ModelMember[] {
   const { input, hosts, leaving } = cluster;
-  const { members = [], serving = [] } = input.observed ?? {};
+  const { members = [] } = input.observed ?? {};
+  const { serving = [] } = cluster.present ?? {};
   const listedEntries = hosts.map(({ member }) => findListed(members, member));
   // For a member whose host takes no part in the run.
   const describeOther = ({ id, name, isLearner }: EtcdMember): ModelMember => {

@@ -6,11 +6,12 @@ refuse() { printf 'Start check: %s does not start: %s\n' "$member" "$1" >&2; exi
 
 # etcd's own settings count, because a restore by hand may have changed them.
 read_yaml() { sed -n "s/^$1: *[\"']\{0,1\}\([^\"' ]*\).*/\1/p" "$2" 2>/dev/null; }
-configured=${ETCD_DATA_DIR-} wal=${ETCD_WAL_DIR-}
+configured=${ETCD_DATA_DIR-} wal=${ETCD_WAL_DIR-} list=${ETCD_CLIENT_CRL_FILE-}
 for argument; do
   case $argument in
     --data-dir=*) configured=${argument#*=} ;;
     --wal-dir=*) wal=${argument#*=} ;;
+    --client-crl-file=*) list=${argument#*=} ;;
     --config-file=*) configured=$(read_yaml data-dir "${argument#*=}") wal=$(read_yaml wal-dir "${argument#*=}") ;;
   esac
 done
@@ -18,6 +19,7 @@ data=${configured:-$data}
 wal=${wal:-$data/member/wal}
 wal=${wal%/}
 left_out=$data/member/left-out
+refused=$data/member/refused
 
 # etcd reports any other error better, such as a folder that it may not read.
 is_wal_missing() {
@@ -41,17 +43,34 @@ read_cluster_id() {
   done
 }
 
-# A restore gives the cluster another ID. It is the later one if it does not list this member: members that are restored
-# one after another still list each other, and a member that only lags behind has the same ID.
-is_later_cluster() {
-  answer=$(env -i "$etcdctl" --endpoints "$1" --cacert "$ca" --cert "$cert" --key "$key" \
-    --dial-timeout 3s --command-timeout 3s member list -w json 2>/dev/null) || return
+list_members() { env -i "$etcdctl" --endpoints "$@" --cacert "$ca" --cert "$cert" --key "$key" --dial-timeout 3s member list -w json 2>&1; }
+
+# Prints how a member answers, and nothing if it is silent:
+# - "later": A restore gives the cluster another ID. It is the later one if it does not list this member: members that are
+#   restored one after another still list each other, and a member that only lags behind has the same ID.
+# - "closed": It ends the connection after the handshake, without an alert. That is how etcd refuses a revoked certificate.
+# - "open": any other answer.
+ask_member() {
+  if ! answer=$(list_members "$1" --command-timeout 3s); then
+    # Debian's etcdctl 3.4 gives the reason only in its debug log.
+    case $answer in *'TransientFailure"'*) answer=$(list_members "$1" --command-timeout 1s --debug) ;; esac
+    case $answer in
+      *'handshake failed'* | *'tls: '* | *'while dialing'*) ;;
+      *'server preface'* | *'connection closed'* | *'reset by peer'* | *'broken pipe'* | *'transport is closing'*'TransientFailure"'*) echo "closed $1" ;;
+    esac
+    return
+  fi
   id=$(printf '%s\n' "$answer" | sed -n 's/.*"cluster_id":\([1-9][0-9]*\).*/\1/p')
-  [ -n "$id" ] && [ "$(printf '%016x' "$id")" != "$own_id" ] || return
-  case $answer in *"://$peer_address\""*) false ;; esac
+  case $answer in *"://$peer_address\""*) id= ;; esac
+  if [ -n "$id" ] && [ "$(printf '%016x' "$id")" != "$own_id" ]; then echo "later $1"; else echo "open $1"; fi
 }
+find_answer() { printf '%s\n' "$answers" | sed -n "s/^$1 //p" | head -n 1; }
 
 . ../../hosts/scripts/is-busy.sh
+
+# etcd would refuse every connection, and the other members would take that for their own revocation.
+[ -z "$list" ] || { [ -r "$list" ] && [ -s "$list" ]; } ||
+  refuse "its revocation list $list cannot be read. On the computer that manages the cluster, run: etcd-wizard replay $cluster"
 
 if is_wal_missing; then
   # etcd-wizard creates this folder for a member's first start. etcd builds its log there, and renames it.
@@ -61,12 +80,21 @@ else
   rmdir -- "$wal.tmp" 2>/dev/null
   successor=$(cat -- "$left_out" 2>/dev/null)
   # A run of etcd-wizard has asked the members itself, and must not wait for those that it has stopped.
-  if [ -z "$successor" ] && ! is_busy && own_id=$(read_cluster_id) && [ -n "$own_id" ]; then
+  if is_busy; then
+    rm -f -- "$refused"
+  elif [ -z "$successor" ] && own_id=$(read_cluster_id) && [ -n "$own_id" ]; then
     etcdctl=$(command -v "$etcdctl" || command -v etcdctl)
-    successor=$(for url in $others; do is_later_cluster "$url" && printf '%s\n' "$url" & done | head -n 1)
-    # The answer is kept, or this member would start as soon as that one is silent.
+    answers=$(for url in $others; do ask_member "$url" & done)
+    successor=$(find_answer later) refuser=$(find_answer closed)
+    # The answers are kept, or this member would start as soon as that one is silent.
     [ -z "$successor" ] || printf '%s\n' "$successor" >"$left_out"
+    [ -z "$refuser" ] || printf '%s\n' "$refuser" >"$refused"
+    # A member that cannot read its revocation list refuses everyone, so another member's answer counts more.
+    [ -z "$(find_answer open)" ] || rm -f -- "$refused"
   fi
   [ -z "$successor" ] ||
     refuse "the cluster at $successor was restored or rescued without it (recorded in $left_out). To join again, run this on the computer that manages the cluster: etcd-wizard member add $cluster $member=$address"
+  refuser=$(cat -- "$refused" 2>/dev/null)
+  [ -z "$refuser" ] ||
+    refuse "the cluster at $refuser rejects its certificate (recorded in $refused). If it was removed or left out, run this on the computer that manages the cluster to join again: etcd-wizard member add $cluster $member=$address"
 fi

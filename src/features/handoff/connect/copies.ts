@@ -31,7 +31,7 @@ export interface Copy {
   isHostsOwn: boolean;
   /** What this computer last installed there; absent if nothing. */
   record: InstalledClient | undefined;
-  /** Its certificate was revoked. The host may be the reason for that, so it gets a new certificate only on request. */
+  /** `certs revoke` has revoked its certificate. The host may be the reason for that, so it gets a new certificate only on request. */
   isRevoked: boolean;
 }
 
@@ -52,7 +52,7 @@ export async function listCopies(profile: Profile, state: ClusterState): Promise
     if (wasRevoked) return true;
     const issued = log.find(({ fingerprint }) => fingerprint === certificate?.fingerprint);
     if (issued === undefined) return false;
-    const revoked = savedState.resolved?.revoked ?? [];
+    const revoked = savedState.resolved?.revoked?.filter(({ hasLeft }) => !hasLeft) ?? [];
     return revoked.some(({ serial, fingerprint }) => serial === issued.serial || fingerprint === issued.fingerprint);
   };
   const copies: Copy[] = connected.flatMap(({ kind, client }) => {

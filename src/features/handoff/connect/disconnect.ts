@@ -1,16 +1,16 @@
 /**
- * `handoff KIND --disconnect`: moves a program's etcd files aside on its hosts, and removes those hosts from the profile. It
- * needs only the program's hosts, so it also works while the cluster is down or gone.
+ * `handoff KIND --disconnect`: moves a program's etcd files aside on its hosts, and removes those hosts from the profile. That
+ * needs only the program's hosts, so it also works while the cluster is down or gone. Then their certificate is revoked.
  */
 import { WizardError, withResumeCommand } from '../../../base/errors.ts';
 import { formatList, formatStamp } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
-import { quoteAll } from '../../../base/quote.ts';
 import { recordField } from '../../../engine/applied-record.ts';
 import { performAction } from '../../../engine/perform.ts';
 import type { CommandIo } from '../../../frontends/io.ts';
 import { DECLINED, type RunEnd } from '../../../frontends/run-types.ts';
 import { planAction } from '../../../plan/action.ts';
+import { warn } from '../../../plan/finding.ts';
 import type { RunContext } from '../../../plan/interaction.ts';
 import {
   CLIENT_TITLES,
@@ -29,6 +29,7 @@ import { ClusterState } from '../../../state/cluster.ts';
 import { type Copy, needsCertificate } from './copies.ts';
 import { Disconnector } from './disconnector.ts';
 import { formatDisconnectCommand } from './plan.ts';
+import { revokeDropped } from './revoke-dropped.ts';
 import { readHosts } from './run.ts';
 
 interface DisconnectOptions extends AccessOptions {
@@ -98,6 +99,10 @@ export async function disconnect(
     const plan = await disconnector.extendPlan(run, createEmptyPlan(profile.name), new Map());
     const edits = changesProfile ? planProfileEdit(title, hosts) : [];
     plan.actions.push(...edits);
+    // `bootstrappedAt` is set once the cluster has been set up and verified.
+    const hadCertificate = copies.some((copy) => copy.client !== undefined && (connected || copy.record));
+    const revokes = changesProfile && hadCertificate && (await state.read()).bootstrappedAt !== undefined;
+    if (revokes) plan.findings.push(warnOfRevocation(client, stayingHosts));
     run.emit({ type: 'plan', plan });
     if (plan.actions.length === 0)
       return { outcome: 'nothing-to-do', summary: [t`Nothing was changed.`, ...(await disconnector.conclude())] };
@@ -113,6 +118,8 @@ export async function disconnect(
     for (const action of edits)
       await performAction(action, run, async () => {
         await new ProfileStore(io.paths.config).record(loaded, edit);
+        // The run that revokes the certificate updates the members' record.
+        if (revokes) return undefined;
         const { profile: editedProfile } = await openProfile(io, name);
         const change = { state, profile: editedProfile, path: ['consumers', kind], version: io.version };
         // The members' record of the profile is updated too. If no member can be reached, the next replay does that.
@@ -127,12 +134,9 @@ export async function disconnect(
       ? t`${title} is disconnected, but some of its files remain.`
       : t`${title} is disconnected on ${formatList(hosts)}.`;
     const summary = [headline, ...(await disconnector.conclude())];
-    // `bootstrappedAt` is set once the cluster has been set up and verified.
-    const leavesValidCertificate =
-      copies.some((copy) => copy.client !== undefined) && (await state.read()).bootstrappedAt !== undefined;
-    if (leavesValidCertificate && profile.certificates.clients.some(({ commonName }) => commonName === client))
-      summary.push('', ...offerRevocation(name, client, stayingHosts));
-    return { outcome: 'saved', summary };
+    if (!revokes) return { outcome: 'saved', summary };
+    const revocation = await revokeDropped(io, name, options, run);
+    return { outcome: 'saved', summary: [...summary, '', ...revocation.summary], undone: revocation.undone };
   } catch (thrown) {
     throw withResumeCommand(thrown, command);
   } finally {
@@ -149,13 +153,12 @@ const planProfileEdit = (program: string, hosts: readonly ClientHost[]) =>
     files: [],
   });
 
-const offerRevocation = (name: string, client: string, staying: readonly ClientHost[]): string[] => [
-  t`The certificate of client "${client}" is still valid. To revoke it:`,
-  `  ${quoteAll(['etcd-wizard', 'certs', 'revoke', name, client])}`,
-  ...(staying.length > 0
-    ? [t`That also locks out ${formatList(staying)} until you connect the program there again.`]
-    : []),
-];
+const warnOfRevocation = (client: string, staying: readonly ClientHost[]) =>
+  warn('certificates-revoked', [], {
+    what: t`The certificates of ${client} are revoked.`,
+    why: staying.length > 0 ? t`A new one is installed on ${formatList(staying)} first.` : '',
+    isLoss: true,
+  });
 
 function withoutHosts(file: ProfileFile, kind: ClientKind, removedHosts: readonly ClientHost[]): ProfileFile {
   const consumers = file.consumers?.map((consumer) => {

@@ -77,8 +77,9 @@ export async function inspectCopies(context: Context, trustedCopies: readonly Co
   const outcomes = results.map(({ copy, result }): Partial<Outcome> => {
     if (result instanceof WizardError) return classifyFailure(context, copy, result, needsUpdate(copy));
     // The plan's revocations include those that only the members knew of, because another computer made them.
-    const isRevoked = revokedSerials.includes(findInstalledSerial(result, clientLog) ?? '');
-    if (isRevoked && !isRequested(options, copy)) return { revoked: [copy] };
+    const installedSerial = findInstalledSerial(result, clientLog);
+    const revocation = plan.resolved.revoked?.find(({ serial }) => serial === installedSerial);
+    if (revocation && !revocation.hasLeft && !isRequested(options, copy)) return { revoked: [copy] };
     return classifyInspection(context, result, allInspections);
   });
   const findings = outcomes.flatMap((each) => each.findings ?? []);

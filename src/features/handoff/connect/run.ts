@@ -7,7 +7,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { WizardError } from '../../../base/errors.ts';
 import { formatList } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
-import { quote, quoteAll } from '../../../base/quote.ts';
+import { quote } from '../../../base/quote.ts';
 import { formatOwnCommand } from '../../../base/retry.ts';
 import { uniqueBy } from '../../../base/unique.ts';
 import type { CommandIo } from '../../../frontends/io.ts';
@@ -136,9 +136,7 @@ export async function buildRequest(
         if (droppedHosts.length === 0 || !isExistingClient) return [];
         return [
           '',
-          t`The files on ${formatList(droppedHosts)} stay there and remain valid. To revoke their certificate:`,
-          `  ${quoteAll(['etcd-wizard', 'certs', 'revoke', reference, client])}`,
-          t`To move them aside:`,
+          t`To move the files on ${formatList(droppedHosts)} aside:`,
           `  ${formatDisconnectCommand({ profile, profileName: reference }, kind, droppedHosts)}`,
         ];
       },

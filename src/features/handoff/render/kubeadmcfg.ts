@@ -6,6 +6,7 @@ import { isIP } from 'node:net';
 import { posix } from 'node:path';
 import { stringify } from 'yaml';
 import { buildKubeadmSettings } from '../../../etcd/kubeadm-settings.ts';
+import type { Anchor } from '../../../pki/types.ts';
 import type { Profile } from '../../../profile/schema.ts';
 import { getLayout } from '../../../runtimes/index.ts';
 import { buildMemberSettings } from '../../../runtimes/settings.ts';
@@ -21,13 +22,13 @@ const KUBEADM_PKI = '/etc/kubernetes/pki';
  * wizard. The InitConfiguration is needed: without it kubeadm puts the address of the host on which it is run
  * into every certificate (kubeadm#2334).
  * @param hostName a host of the profile, whose members are static pods
- * @param running the etcd version and the cluster token that are in use
+ * @param running the etcd version and the cluster token that are in use, and the ports that check the revocation list
  * @throws RangeError when the profile has no such host
  */
 export function renderKubeadmcfg(
   profile: Profile,
   hostName: string,
-  running: { version: string; token: string },
+  running: { version: string; token: string; revocations?: readonly Anchor[] },
   api: KubeadmApi,
 ): string {
   const host = profile.hosts.find(({ name }) => name === hostName);

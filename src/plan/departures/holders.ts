@@ -1,0 +1,64 @@
+/** Finds the "holders" that a run takes out of the profile: clients, members, and the hosts of client programs. Pure. */
+
+import { unique } from '../../base/unique.ts';
+import { type ClientHost, listConnected, listConsumerHosts } from '../../profile/consumers.ts';
+import type { Profile } from '../../profile/schema.ts';
+import { isRestore } from '../allowed.ts';
+import type { ClusterView } from '../view.ts';
+
+export interface Holders {
+  members: string[];
+  /** Clients that leave the profile. */
+  clients: string[];
+  /** Clients that stay, but whose certificate is on a host that leaves. */
+  exposedClients: string[];
+}
+
+/** The settings before and after the run. */
+export interface Transition {
+  before: Profile;
+  after: Profile;
+}
+
+const listClients = ({ certificates }: Profile): string[] => certificates.clients.map(({ commonName }) => commonName);
+
+/** @param knownMembers every member that ever had a certificate */
+export function findLeavingHolders(cluster: ClusterView, transition: Transition, knownMembers: string[]): Holders {
+  const stayingClients = listClients(transition.after);
+  const members = listLeavingMembers(cluster, transition, knownMembers);
+  return {
+    members,
+    clients: listClients(transition.before).filter((name) => !stayingClients.includes(name)),
+    exposedClients: listExposedClients(cluster, transition, members).filter((name) => stayingClients.includes(name)),
+  };
+}
+
+function listLeavingMembers({ input }: ClusterView, { before, after }: Transition, knownMembers: string[]): string[] {
+  // A restore founds a new cluster, so the present member list and an interrupted run's record say nothing about it.
+  const candidates = isRestore(input) ? knownMembers : before.hosts.map(({ name }) => name);
+  const staying = [...after.hosts, ...(isRestore(input) ? [] : (input.observed?.members ?? []))];
+  const dropped = candidates.filter((candidate) => staying.every(({ name }) => name !== candidate));
+  // A successor may take the name of the member that it replaces.
+  const { leavingName } = input.allowed;
+  return unique([...dropped, ...(leavingName === undefined ? [] : [leavingName])]);
+}
+
+function listExposedClients({ input }: ClusterView, { before, after }: Transition, members: string[]): string[] {
+  // A host is the same machine if it keeps its address, or if it is a member that moves to another one.
+  const hasLeft = (host: ClientHost, staying: readonly ClientHost[]) =>
+    staying.every(({ name, address }) => address !== host.address && (name !== host.name || members.includes(name)));
+  const ofPrograms = listConnected(before).flatMap(({ kind, client }) =>
+    listConsumerHosts(before, kind).some((host) => hasLeft(host, listConsumerHosts(after, kind))) ? client : [],
+  );
+  // `handoff --install` copies a certificate without connecting the program. For etcdctl, it records the `user`.
+  const ofInstalls = (input.installedClients ?? []).flatMap(({ kind, host: name, user, certificate }) => {
+    const listHosts = (profile: Profile) => (user === undefined ? listConsumerHosts(profile, kind) : profile.hosts);
+    const host = listHosts(before).find((each) => each.name === name);
+    return host && certificate && hasLeft(host, listHosts(after)) ? certificate.client : [];
+  });
+  return unique([...ofPrograms, ...ofInstalls]);
+}
+
+/** The connected programs that have hosts, with their clients. */
+export const listRunningPrograms = (profile: Profile) =>
+  listConnected(profile).filter(({ kind }) => listConsumerHosts(profile, kind).length > 0);

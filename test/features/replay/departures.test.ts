@@ -1,0 +1,119 @@
+/** Whatever leaves the profile is revoked by the same plan. The hosts and etcd are fakes; the lab has real ones. */
+import { expect, it } from 'vitest';
+import { inspectCertificate } from '../../../src/pki/certificate.ts';
+import { parseCrl } from '../../../src/pki/crl.ts';
+import { RECORD_FILE } from '../../../src/plan/applied/record.ts';
+import { ADDRESSES, FakeCluster, type Name, PORTS } from '../../support/fake-cluster.ts';
+import { MemoryUsers } from '../../support/memory-users.ts';
+
+const cluster = new FakeCluster('built');
+const LIST = '/etc/etcd/revoked.crl';
+const K3S = '/etc/rancher/k3s/etcd/client.pem';
+const RESTART = '"kind":"restart"';
+
+const run = (line: string, code = 0, ...parts: string[]) =>
+  cluster.expectRun(`${line} --accept-new-host-keys --yes --json`, code, parts);
+const expectNothingToDo = () => cluster.expectRun('plan lab', 0, []);
+const readSerial = (name: Name, path: string) =>
+  inspectCertificate(cluster.hosts[name].files.get(path)?.text ?? '').serial;
+const listSerials = (name: Name) =>
+  ['server', 'peer', 'client'].map((role) => readSerial(name, `/etc/etcd/ssl/${role}.pem`));
+const listRevoked = (name: Name) => parseCrl(cluster.hosts[name].files.get(LIST)?.bytes ?? Buffer.of())?.serials.sort();
+
+/** @returns the serial number of the new client's certificate */
+async function addClient(fields = ''): Promise<string> {
+  await cluster.configure(`certificates: { clients: [{ commonName: root }, { commonName: app, ${fields} }] }`);
+  await run('replay lab');
+  return inspectCertificate((await cluster.state.read()).clients.app ?? '').serial;
+}
+
+it('revokes a removed client without a restart, and gives it a new certificate when it returns', async () => {
+  const serial = await addClient();
+  await cluster.configure();
+  await cluster.expectRun('plan lab --json', 2, '"certificates-revoked"');
+  expect((await cluster.state.read()).resolved?.revoked).toBeUndefined();
+  expect(await run('replay lab')).not.toContain(RESTART);
+  expect(listRevoked('pi2')).toEqual([serial]);
+  expect(await addClient()).not.toBe(serial);
+});
+
+it('closes the connections of the last limited client before authentication goes off', async () => {
+  cluster.etcd.users = new MemoryUsers();
+  await addClient('access: [{ prefix: /app/, may: read }]');
+  await cluster.configure();
+  const output = await run('replay lab', 0, RESTART);
+  expect(output.lastIndexOf(`${RESTART},"state":"done"`)).toBeLessThan(output.indexOf('"kind":"users","state"'));
+});
+
+it('revokes every certificate that a removed member has had, although its host is off', async () => {
+  const earlier = listSerials('pi3');
+  await run('certs renew lab --all');
+  const serials = [...earlier, ...listSerials('pi3')].sort();
+  await cluster.etcd.halt('pi3');
+  cluster.hosts.pi3.refusesLogins = true;
+  expect(await run('member remove lab pi3')).not.toContain(RESTART);
+  expect([listRevoked('pi1'), listRevoked('pi2')]).toEqual([serials, serials]);
+});
+
+it('revokes nothing that stays, whatever the record claims', async () => {
+  const { clients, ca } = await cluster.state.read();
+  const staying = [clients.root, ca.client?.certificatePem].map((pem = '') => inspectCertificate(pem).serial);
+  for (const name of ['pi1', 'pi2', 'pi3'] as const) {
+    const file = cluster.hosts[name].files.get(RECORD_FILE) ?? expect.fail();
+    const record = JSON.parse(file.text ?? '');
+    const members = [...staying, ...listSerials('pi1')].map((serial) => ({ member: 'pi3', serial, notAfter: 8e14 }));
+    cluster.hosts[name].files.set(RECORD_FILE, { ...file, text: JSON.stringify({ ...record, members }) });
+  }
+  cluster.refresh();
+  const serials = listSerials('pi3').sort();
+  await run('member remove lab pi3');
+  expect(listRevoked('pi1')).toEqual(serials);
+});
+
+it('revokes a replaced member only if its successor has other certificates', async () => {
+  const serials = listSerials('pi3').sort();
+  await run('member replace lab pi3');
+  expect(listRevoked('pi1')).toEqual([]);
+  await cluster.lose('pi3');
+  await run('member replace lab pi3');
+  expect([listRevoked('pi1'), listRevoked('pi3')]).toEqual([serials, serials]);
+  await expectNothingToDo();
+});
+
+it('replaces a program’s certificate on the host that stays before it revokes it', async () => {
+  const other = `root@${ADDRESSES.pi4}:${PORTS.ssh}`;
+  await run(`handoff k3s lab --no-check --hosts pi1,${other}`);
+  const serial = readSerial('pi4', K3S);
+  const output = await run(`handoff k3s lab --disconnect ${other}`);
+  expect(listRevoked('pi2')).toEqual([serial]);
+  expect(readSerial('pi1', K3S)).not.toBe(serial);
+  expect(output.lastIndexOf('"kind":"client-files","state"')).toBeLessThan(output.indexOf('"kind":"files","state"'));
+  await expectNothingToDo();
+});
+
+it('does not remove the client of a program that is still connected', async () => {
+  await run('handoff k3s lab --no-check --hosts pi1');
+  await cluster.edit(/^ *- (?:\{ )?commonName: k3s.*\n/m, '');
+  await run('replay lab', 1, '"client-in-use"');
+  expect(listRevoked('pi1')).toEqual([]);
+});
+
+it('restarts the members of an older cluster while the one that leaves still votes', async () => {
+  await cluster.dropRevocationLists();
+  const serials = listSerials('pi3').sort();
+  const output = await run('member remove lab pi3', 0, RESTART);
+  expect(output).not.toContain('"restart-outage"');
+  expect(listRevoked('pi1')).toEqual(serials);
+  await expectNothingToDo();
+});
+
+it('leaves the revocation to a replay if the restarts would cost an older cluster its quorum', async () => {
+  await cluster.dropRevocationLists();
+  const serials = listSerials('pi3').sort();
+  await cluster.etcd.halt('pi3');
+  expect(await run('member remove lab pi3', 4, '"revocation-unfinished"')).not.toContain(RESTART);
+  expect(await cluster.show('health lab')).toContain('etcd-wizard replay lab');
+  await run('replay lab', 0, '"restart-outage"');
+  expect(listRevoked('pi1')).toEqual(serials);
+  expect((await cluster.state.read()).operations).toBeUndefined();
+});
