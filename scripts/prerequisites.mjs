@@ -10,6 +10,7 @@ export const PACKAGES = {
   sudo: ['sudo'],
   opendoas: ['doas'],
   openssl: ['openssl'],
+  age: ['age'],
   tmux: ['tmux'],
   shellcheck: ['shellcheck'],
   busybox: ['busybox'],

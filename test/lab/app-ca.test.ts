@@ -70,8 +70,6 @@ describe('wizard with an existing CA', () => {
     // The passphrase is not asked for again.
     await screen.shows(/homelab on pi1, pi2 and pi3[\s\S]*y apply/);
     await screen.press('y');
-    await screen.shows(/Protect the intermediate CA’s key\?/);
-    await screen.press('Enter');
     await expectWorkingShell(screen);
     await screen.shows(/homelab +● healthy +3 of 3 up/);
     await screen.press('q');

@@ -1,5 +1,5 @@
 /** What docs/back-up-and-recover.md says to do without the recovery kit's passphrase. */
-import { readFile, writeFile } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import type { Controller } from './controller.ts';
@@ -9,16 +9,15 @@ import { buildCluster, runWizard } from './paste.ts';
 
 const CLIENTS = [{ commonName: 'root' }, { commonName: 'app', access: [{ prefix: '/app/', may: 'write' }] }];
 
-/** @returns the lab, and a new computer that has only the kit */
+/** @returns the lab, and a new computer that has only a snapshot */
 async function loseComputer(): Promise<{ lab: Lab; computer: Controller }> {
   const lab = await Lab.start({ etcd: '3.6' });
   onTestFinished(() => lab.stop());
   await buildCluster(lab, { certificates: { clients: CLIENTS } });
   expect(await askMember(lab.host(0), 'put earlier kept')).toContain('OK');
   const computer = await lab.newController('next');
-  await writeFile(join(lab.controller.home, 'passphrase'), 'soon to be forgotten\n', { mode: 0o600 });
   const kit = join(computer.home, 'kit');
-  await runWizard(lab, `snapshot save homelab --to ${kit} --with-state --passphrase-file passphrase`);
+  await runWizard(lab, `snapshot save homelab --to ${kit}`);
   return { lab, computer };
 }
 
@@ -27,7 +26,7 @@ async function run(computer: Controller, words: string[]): Promise<void> {
   expect(code, stdout + stderr).toBe(0);
 }
 
-it('a new cluster gets the data of a kit that cannot be opened', { timeout: 600_000 }, async () => {
+it('a new cluster gets the data of a snapshot', { timeout: 600_000 }, async () => {
   const { lab, computer } = await loseComputer();
   await Promise.all(lab.hosts.map((host) => host.reflash()));
   const manual = await readFile(new URL('../../docs/back-up-and-recover.md', import.meta.url), 'utf8');

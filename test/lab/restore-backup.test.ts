@@ -15,7 +15,6 @@ describe('daily backups', () => {
     return result.stdout;
   };
   const readKey = () => askEtcd(lab, 'get', 'greeting', '--print-value-only');
-  const removeDownloads = () => lab.controller.exec('sh', ['-c', 'rm -f homelab-*.db']);
   const press = async (key: string, when: RegExp) => {
     await screen.shows(when, 120_000);
     await screen.press(key);
@@ -68,17 +67,14 @@ describe('daily backups', () => {
 
   it('restore a deleted key with the commands that the list leads to', async () => {
     await askEtcd(lab, 'del', 'greeting');
-    await removeDownloads();
     const [show = []] = listPrinted(await run('snapshot', 'list', 'homelab'));
     const [restore = []] = listPrinted(await run(...show));
-    await removeDownloads();
     await run(...restore.map((word) => (word === "''" ? '' : word)), '--yes');
     expect(await readKey()).toBe('hello\n');
   });
 
   it('are listed without the sudo password, but only the latest of each host', async () => {
     await lab.host(0).sh('/etc/etcd-wizard/snapshots/save.sh now');
-    await removeDownloads();
     const list = ['snapshot', 'list', 'homelab', '--json'];
     expect(JSON.parse(await run(...list)).backups).toHaveLength(4);
     const { code, stdout } = await lab.run(list);

@@ -1,9 +1,11 @@
 /** Copies of snapshots are read on this computer, without any host. */
-import { mkdir, readFile, stat, writeFile } from 'node:fs/promises';
+
+import { mkdir, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { must } from '../../setup/process.ts';
 import { findRestic } from '../../setup/restic.ts';
+import { findFilesWith } from '../../support/find-files.ts';
 import { Home } from '../../support/home.ts';
 
 const restic = await findRestic('bookworm');
@@ -37,15 +39,15 @@ describe.skipIf(restic === undefined)('a disk with copies, carried to this compu
     const restored = await home.run(['snapshot', 'restore', 'homelab', NAME, '--from', disk(), '--dry-run']);
     expect(restored.stderr).toContain(`Fetching ${NAME}`);
     expect(restored).toMatchObject({ code: 65, stderr: expect.stringContaining('cannot be restored') });
-    expect(await readFile(join(home.path, NAME), 'utf8')).toBe('no database');
-    expect((await stat(join(home.path, NAME))).mode & 0o777).toBe(0o600);
+    expect(findFilesWith('no database', [join(home.path, '.local')])).toEqual([]);
+    await expect(stat(join(home.path, NAME))).rejects.toThrow('ENOENT');
   });
 
   it('says why a copy cannot be fetched, and leaves nothing behind', async () => {
     const other = NAME.replace('pi1', 'pi2');
     const { code, stderr } = await home.run(['snapshot', 'restore', 'homelab', other, '--from', disk()]);
     expect({ code, stderr }).toEqual({ code: 1, stderr: expect.stringContaining('cannot be read') });
-    await expect(stat(join(home.path, `${other}.part`))).rejects.toThrow('ENOENT');
+    await expect(stat(join(home.path, other))).rejects.toThrow('ENOENT');
     const wrong = await home.run(['snapshot', 'list', 'homelab', '--from', 'usb']);
     expect(wrong).toMatchObject({ code: 64, stderr: expect.stringContaining('is not a valid location for copies') });
   });

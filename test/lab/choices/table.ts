@@ -65,7 +65,7 @@ function testSteps(choice: CaChoice, { init = 'systemd', dns = false }: Options)
     const kit = home(name);
     owner = new Owner(await lab.newController(name), ca);
     await cp(kit, home('kit'), { recursive: true });
-    await owner.run('profile import ~/kit/*.etcd-wizard');
+    await owner.run('profile import ~/kit/*.age');
   }
 
   /** Saving a kit says to keep the key of a CA that signs directly. */
@@ -165,7 +165,7 @@ function testSteps(choice: CaChoice, { init = 'systemd', dns = false }: Options)
     await bringKey();
     for (const host of members) await host.reflash();
     await cp(home(ROOT[0] ?? ''), home('old.pem'));
-    await owner.run('snapshot restore homelab ~/kit/*.db');
+    await owner.run('snapshot restore homelab ~/kit/*.age');
     await expectRead(['old.pem', 'old.pem']);
     await expectHostLogins();
   });
