@@ -48,7 +48,7 @@ export function createAppServices(io: CommandIo): DisposableServices {
     ...createProbeServices(io, rememberedSecrets),
     ...createCertificateServices(io),
     ...createTransferServices(io),
-    ...createPageServices(io),
+    ...createPageServices(io, rememberedSecrets),
     clusterActions: CLUSTER_MENU,
     isStopping: () => stoppingCount > 0,
     waitForCleanup: async () => void (await Promise.all([...pendingStops, draftWritten])),
@@ -134,6 +134,7 @@ export function createAppServices(io: CommandIo): DisposableServices {
 /** The services that the pages for snapshots, upgrades, adoption and clients use. */
 const createPageServices = (
   io: CommandIo,
+  rememberedSecrets: RememberedSecrets,
 ): Pick<
   AppServices,
   | 'listSnapshots'
@@ -149,7 +150,11 @@ const createPageServices = (
   readLastBackup: async (name) =>
     (await import('../../features/snapshots/schedule/status.ts')).readLastBackup(io, name),
   openSnapshot: async (name, file, access) =>
-    (await import('../../features/snapshots/proposals.ts')).openSnapshot(io, name, file, access),
+    (await import('../../features/snapshots/proposals.ts')).openSnapshot(io, name, file, {
+      ...access,
+      // The restore of the selected keys opens a kit again.
+      interaction: rememberedSecrets.wrap(access.interaction),
+    }),
   listUpgrades: async (name) => (await import('../../features/upgrade/releases.ts')).listUpgrades(io, name),
   async readRunningCluster({ hosts, caKey }, interaction, onReading, signal) {
     const { readRunningCluster, splitLogins, splitPaths } = await import('../../features/adopt/adoption.ts');

@@ -87,7 +87,8 @@ async function reuseSnapshot(
 ): Promise<Salvage> {
   const { io, loaded, options, run } = rescue;
   const request = { cluster: loaded.profile.name, passphraseFile: options.passphraseFile, questions: run.interaction };
-  const data = await openLocalBackup(io, earlierDecisions.file, request);
+  const report = (text: string) => run.emit({ type: 'note', text, transient: true });
+  const data = await openLocalBackup(io, earlierDecisions.file, { ...request, report });
   const content = await readSnapshotFile(data);
   const { file: backup, findings } = await findNewerBackup(rescue, transports, content);
   if (backup === undefined) return { decisions: { ...earlierDecisions, gone }, data, answering, findings };

@@ -63,13 +63,14 @@ export async function saveToFile(
     const kit = await sealSnapshot(io, reference, snapshot, { ...options, passphrase: await askKitPassphrase() });
     await rm(snapshot.file);
     io.err(t`Recovery kit saved. It replaces the snapshot file.`);
+    io.out(kit.file);
     await printKit(io, kit);
   } else if (options.passphraseFile !== undefined) io.err(PASSPHRASE_UNUSED);
   return EXIT.ok;
 }
 
 async function printKit(io: CommandIo, { file, warnings }: { file: string; warnings: string[] }): Promise<void> {
-  io.out(io.flags.json ? formatJsonLine({ path: file }) : file);
+  if (io.flags.json) io.out(formatJsonLine({ path: file }));
   for (const line of [...warnings, (await import('./kit/save.ts')).KIT_ADVICE]) io.err(line);
 }
 

@@ -22,7 +22,7 @@ import { downloadFromHost } from './on-hosts.ts';
 interface FetchRequest extends BackupRequest {
   /** The profile as the user typed it. */
   reference: string;
-  /** Announces a download. Default: a line for a terminal. */
+  /** Announces a download or a decryption. Default: a line for a terminal. */
   report?: (text: string) => void;
 }
 
@@ -33,14 +33,22 @@ interface FetchRequest extends BackupRequest {
 export const isBackupName = (file: string): boolean =>
   parseSnapshotName(file) !== undefined && !existsSync(resolve(file));
 
+const createReporter = (io: CommandIo) => (text: string) => void (io.flags.json || io.err(text));
+
 /**
  * Decrypts a kit. Any other file is returned as its absolute path.
  * @returns a file that the caller releases
  * @throws WizardError
  */
-export async function openLocalBackup(io: CommandIo, file: string, request: KitRequest): Promise<DataFile> {
+export async function openLocalBackup(
+  io: CommandIo,
+  file: string,
+  request: Omit<KitRequest, 'report'> & Pick<FetchRequest, 'report'>,
+): Promise<DataFile> {
   const path = resolve(expandHome(file, io.environment.HOME || undefined));
-  return (await isKit(path)) ? (await import('../kit/open.ts')).openKitSnapshot(io, path, request) : path;
+  return (await isKit(path))
+    ? (await import('../kit/open.ts')).openKitSnapshot(io, path, { report: createReporter(io), ...request })
+    : path;
 }
 
 /**
@@ -49,9 +57,9 @@ export async function openLocalBackup(io: CommandIo, file: string, request: KitR
  * @throws WizardError
  */
 export async function fetchBackup(io: CommandIo, file: string, request: FetchRequest): Promise<DataFile> {
-  const { profile, options, questions, report = (text: string) => void (io.flags.json || io.err(text)) } = request;
+  const { profile, options, questions, report = createReporter(io) } = request;
   const openLocal = (path: string) =>
-    openLocalBackup(io, path, { cluster: profile.name, passphraseFile: options.passphraseFile, questions });
+    openLocalBackup(io, path, { cluster: profile.name, passphraseFile: options.passphraseFile, questions, report });
   if (!isBackupName(file)) return openLocal(file);
   const { path } = (await listLocalBackups(io, profile)).find(({ name }) => name === file) ?? {};
   if (path !== undefined) return openLocal(path);

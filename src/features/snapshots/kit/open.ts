@@ -1,5 +1,6 @@
 /** Opens the snapshot in a recovery kit, with a passphrase from a flag, the environment or a prompt. */
 
+import { basename } from 'node:path';
 import { WizardError } from '../../../base/errors.ts';
 import { t } from '../../../base/language.ts';
 import type { CommandIo } from '../../../frontends/io.ts';
@@ -18,11 +19,14 @@ export interface KitRequest {
   cluster: string | undefined;
   passphraseFile: string | undefined;
   questions: Pick<ConnectQuestions, 'secret'>;
+  /** Announces the decryption, which takes a while for a large kit. */
+  report(text: string): void;
 }
 
 /** @returns a temporary copy, which the caller discards @throws WizardError */
 export async function openKitSnapshot(io: CommandIo, path: string, request: KitRequest): Promise<Spool> {
   const key = await findKey(io, path, request);
+  request.report(t`Decrypting ${basename(path)}`);
   return Spool.fill(getTemporaryTarget(io), (await statData(path)).size, async (snapshot) => {
     snapshot.origin = path;
     await readKit(path, key, { snapshot, signal: io.signal });

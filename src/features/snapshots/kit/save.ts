@@ -42,6 +42,7 @@ export async function takeKit(io: CommandIo, reference: string, options: KitOpti
     const snapshot = await captureSnapshot(snapshotRun, transports, getTemporaryTarget(io));
     try {
       await recordMembers(snapshotRun, snapshot);
+      run.emit({ type: 'waiting', host: 'controller', reason: t`encrypting the recovery kit` });
       const { file, warnings } = await sealSnapshot({ ...io, signal: run.signal }, reference, snapshot, options);
       const saved = { ...snapshot, file };
       reportSnapshot(snapshotRun, saved);
