@@ -11,6 +11,7 @@ export interface OpenMetrics {
   scheme: 'http' | 'https';
   /** host:port */
   target: string;
+  port: number;
 }
 
 /**
@@ -28,5 +29,6 @@ export const listOpenMetrics = ({ hosts, etcd }: Profile): OpenMetrics[] =>
     if (!isOpenMetricsUrl(metricsUrl)) return [];
     const url = new URL(metricsUrl);
     const host = isUnspecified(stripBrackets(url.hostname)) ? formatUrlHost(address) : url.hostname;
-    return [{ name, scheme: url.protocol === 'https:' ? 'https' : 'http', target: `${host}:${getPort(url)}` }];
+    const port = getPort(url);
+    return [{ name, scheme: url.protocol === 'https:' ? 'https' : 'http', target: `${host}:${port}`, port }];
   });

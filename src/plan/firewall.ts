@@ -5,7 +5,9 @@ import type { HostFacts } from '../base/facts.ts';
 import { t } from '../base/language.ts';
 import { quote } from '../base/quote.ts';
 import { unique } from '../base/unique.ts';
+import { listOpenMetrics } from '../etcd/metrics.ts';
 import { formatOnHost, type HostLogin, toRootCommands } from '../hosts/service-commands.ts';
+import { listConsumerHosts } from '../profile/consumers.ts';
 import type { Profile, ProfileHost } from '../profile/schema.ts';
 
 interface Rule {
@@ -185,6 +187,12 @@ export function adviseOnRules(
   return { command: formatOnHost(host, commands, facts), notes };
 }
 
+function listMetricsRules(profile: Profile, { name, address }: ProfileHost): Rule[] {
+  const metrics = listOpenMetrics(profile).find((each) => each.name === name);
+  const sources = listConsumerHosts(profile, 'prometheus').map((each) => each.address);
+  return metrics ? [{ sources: sources.filter((each) => each !== address), ports: [metrics.port] }] : [];
+}
+
 /** Opens a member's ports to the other members and to clients. */
 export function adviseOnFirewall(profile: Profile, facts: HostFacts): Advice | undefined {
   const host = profile.hosts.find(({ name }) => name === facts.host);
@@ -195,5 +203,6 @@ export function adviseOnFirewall(profile: Profile, facts: HostFacts): Advice | u
   return adviseOnRules(host, facts, [
     { sources: members.filter((each) => each !== host.address), ports: [clientPort, peerPort] },
     { sources: clients, ports: [clientPort] },
+    ...listMetricsRules(profile, host),
   ]);
 }

@@ -67,7 +67,7 @@ export interface Rendered {
   content: string;
   notes: string[];
   /** Why the client will not work with this cluster. It is shown before everything else. */
-  warning?: { text: string; isUpgradable: boolean };
+  warning?: { text: string; isUpgradable?: boolean; needsMetricsPort?: true };
   /** A settings file that holds nothing but this hand-off, so that --install can write it, too. */
   file?: SettingsFile;
 }

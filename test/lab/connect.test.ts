@@ -196,6 +196,7 @@ describe.skipIf(kubernetes === undefined || (await findEtcd(DEFAULT_ETCD)) === u
       return stdout.match(/"health":"up"/g)?.length === 3;
     };
     await waitFor('three targets are up', areUp, 60_000, 500);
+    expect((await database().exec('grep -r "PRIVATE KEY" /etc/prometheus')).code).toBe(1);
 
     // The API server of K3s has its data in this etcd.
     const steps = await connect('kubeadm', 'pi3');

@@ -45,7 +45,7 @@ describe('handoff', () => {
       {
         // Names that no DNS server knows.
         hosts: members().map(({ name, address }) => ({ name, address, dnsNames: [`etcd.${name}.test`], ssh })),
-        certificates: { clients: [{ commonName: 'root' }, { commonName: 'k3s' }] },
+        certificates: { clients: [{ commonName: 'root' }, { commonName: 'k3s' }, { commonName: 'prometheus' }] },
         consumers: ['k3s', 'kubeadm', 'prometheus'].map((kind) => ({
           kind,
           hosts: [{ address: consumer().address, ssh }],

@@ -8,6 +8,7 @@ declare module '../../operations.ts' {
   interface Operations {
     /** Installs a client's certificate and settings. hosts: members or logins, separated by commas. */
     connect: { program: ClientKind; hosts: string; controlPlaneEndpoint?: string };
+    'open-metrics': { showsJob: true };
     /** Without `hosts`, the client is disconnected on all of its hosts. */
     disconnect: { program: ClientKind; hosts?: string };
   }

@@ -69,7 +69,7 @@ export function Handoffs(props: PageProps): ReactNode {
   if (view !== 'list' && consumer !== undefined)
     return (
       <HandoffText
-        {...{ name, services, consumer, onAction }}
+        {...{ name, services, consumer, onAction, onOperate }}
         onBack={() => setView(view === 'text' ? 'hosts' : 'list')}
       />
     );
@@ -101,9 +101,9 @@ function describeConnection(profile: Profile, kind: HandoffKind): string | undef
   return connected && t`● connected on ${formatList(listConsumerHosts(profile, connected.kind))}`;
 }
 
-type HandoffTextProps = ClusterPageProps & Pick<PageProps, 'onAction'> & { consumer: HandoffTarget };
+type HandoffTextProps = ClusterPageProps & Pick<PageProps, 'onAction' | 'onOperate'> & { consumer: HandoffTarget };
 
-function HandoffText({ name, services, consumer, onAction, onBack }: HandoffTextProps): ReactNode {
+function HandoffText({ name, services, consumer, onAction, onOperate, onBack }: HandoffTextProps): ReactNode {
   const { columns } = useWindowSize();
   const { kind, formats, title, installs } = consumer;
   const [formatIndex, setFormatIndex] = useState(0);
@@ -170,6 +170,11 @@ function HandoffText({ name, services, consumer, onAction, onBack }: HandoffText
       ]}
       keys={[
         text?.warning?.isUpgradable && { keys: [UPGRADE_KEY], hint: t`upgrade`, run: () => onAction('upgrade') },
+        text?.warning?.needsMetricsPort && {
+          keys: ['o'],
+          hint: t`open the port`,
+          run: () => onOperate({ kind: 'open-metrics', showsJob: true }),
+        },
         hasOtherFormats && [
           {
             keys: ['tab'],

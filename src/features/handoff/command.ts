@@ -38,8 +38,8 @@ const KINDS: Record<HandoffKind, { description: string; install?: string; exampl
     examples: ['etcd-wizard handoff patroni homelab --hosts pi@db1,pi@db2', 'etcd-wizard handoff patroni homelab'],
   },
   prometheus: {
-    description: 'a Prometheus scrape job; needs no certificate if the members expose a metrics port',
-    install: 'copy certificates, and targets or alert rules, to the hosts listed under "consumers" in the profile',
+    description: 'a Prometheus scrape job; opens the members’ metrics port if necessary',
+    install: 'copy targets or alert rules to the hosts listed under "consumers" in the profile',
     examples: ['etcd-wizard handoff prometheus homelab', 'etcd-wizard handoff prometheus homelab --format file-sd'],
   },
   dns: {

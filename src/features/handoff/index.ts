@@ -4,7 +4,7 @@ import { t } from '../../base/language.ts';
 import type { Feature } from '../../runner/feature.ts';
 import { defineHandoffCommands } from './command.ts';
 import { toKubeadmStep } from './connect/app-step.ts';
-import { connectOperation } from './connect/operation.ts';
+import { connectOperation, openMetricsOperation } from './connect/operation.ts';
 
 export const handoff: Feature = {
   commands: { handoff: defineHandoffCommands },
@@ -28,6 +28,7 @@ export const handoff: Feature = {
   ],
   operations: {
     connect: { start: connectOperation.start, check: connectOperation.build },
+    'open-metrics': { start: openMetricsOperation.start },
     disconnect: { start: async (...args) => (await import('./connect/disconnect.ts')).disconnect(...args) },
   },
   async createClientUpdater(access, operation) {

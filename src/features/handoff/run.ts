@@ -13,6 +13,7 @@ import { listMembers } from '../../etcd/members.ts';
 import { compareVersions } from '../../etcd/versions.ts';
 import { formatJsonLine } from '../../frontends/headless.ts';
 import type { CommandIo } from '../../frontends/io.ts';
+import { listConsumerHosts } from '../../profile/consumers.ts';
 import type { FORMATS, HandoffInput, HandoffKind, Rendered } from '../../profile/handoffs.ts';
 import type { Profile } from '../../profile/schema.ts';
 import { openProfile } from '../../profile/store.ts';
@@ -31,15 +32,17 @@ import {
 import { askEndpoint } from './connect/ask-endpoint.ts';
 import { listEndpoints, recordInstall } from './connect/copies.ts';
 import { hasKubernetesData } from './connect/kubernetes.ts';
-import { connectOperation } from './connect/operation.ts';
+import { connectOperation, openMetricsOperation } from './connect/operation.ts';
 import type { ConnectOptions } from './connect/run.ts';
 import { listKeysAsClient } from './connect/secrets.ts';
 import type { InstallResult } from './consumers.ts';
+import { formatMetricsFields, needsMetricsPort, withOpenMetrics } from './metrics-port.ts';
 import { renderDns } from './render/dns.ts';
 import { renderEtcdctl } from './render/etcdctl.ts';
 import { renderK3s } from './render/k3s.ts';
 import { renderKubeadm } from './render/kubeadm.ts';
 import { assertPatroniCanConnect, renderPatroni } from './render/patroni.ts';
+import { getInstallPlace } from './render/places.ts';
 import { hasPlainMetrics, renderPrometheus } from './render/prometheus.ts';
 
 const RENDER = {
@@ -67,6 +70,14 @@ export async function runHandoff(
   if (options.hosts !== undefined && kind !== 'dns')
     return connect(given, name, { ...options, program: kind, hosts: options.hosts });
   const io = await loadSecretFiles(given, options);
+  if (kind === 'prometheus' && (await canOpenMetricsPort(io, name, options))) {
+    // Standard output is for the job alone.
+    const { outcome } = await openMetricsOperation.perform({ ...io, out: io.err }, name, {
+      ...options,
+      showsJob: false,
+    });
+    if (outcome === 'declined') return EXIT.ok;
+  }
   const { profile } = await openProfile(io, name);
   const profileArg = quote(name);
   const { member, format, install, installHosts } = options;
@@ -102,6 +113,16 @@ export async function runHandoff(
   }
   printHandoff(io, kind, options, { ...handoff, installed });
   return installed.ok ? EXIT.ok : EXIT.failed;
+}
+
+/** A cluster that is not set up from this computer, or that the user does not want contacted, only gets its job printed. */
+async function canOpenMetricsPort(io: CommandIo, name: string, options: HandoffOptions): Promise<boolean> {
+  if (!options.check && !options.install) return false;
+  const { profile } = await openProfile(io, name);
+  // That mistake is reported before anything changes.
+  if (options.install && listConsumerHosts(profile, 'prometheus').length === 0) return false;
+  if (options.format === 'alerts' || !(await needsMetricsPort(io, profile, options))) return false;
+  return (await new ClusterState(io.paths.state, profile.name).read()).bootstrappedAt !== undefined;
 }
 
 function assertOptionsFit(kind: HandoffKind, options: HandoffOptions): void {
@@ -181,6 +202,19 @@ async function renderHandoff(
   const { check, format, install, ptr } = options;
   if (kind === 'dns') return renderDns({ profile, profileArg, format: format as (typeof FORMATS.dns)[number], ptr });
   if (kind === 'patroni') assertPatroniCanConnect(profile, profileArg);
+  if (kind === 'prometheus' && (await needsMetricsPort(io, profile, options))) {
+    const job = await renderHandoff(io, withOpenMetrics(profile, profile), kind, profileArg, {
+      ...options,
+      check: false,
+    });
+    if (format === 'alerts') return job;
+    const text = t`This job works once the members’ metrics port is open.`;
+    const steps = [
+      t`To open it, set this in the profile and replay:`,
+      ...formatMetricsFields(profile).map((line) => `  ${line}`),
+    ];
+    return { ...job, warning: { text, needsMetricsPort: true }, notes: [...steps, ...job.notes] };
+  }
   const bundle = await findBundle(io, profile, profileArg, kind, options);
   const { client, files, credentials } = bundle;
   const needsNoCertificate = kind === 'prometheus' && hasPlainMetrics(profile);
@@ -209,8 +243,20 @@ async function renderHandoff(
     isInstalled: install,
     hasKubernetesData: kind === 'kubeadm' && checked?.answered ? await hasKubernetesData({ listKeys }) : undefined,
   });
-  if (needsNoCertificate) return { ...rendered, checked, checkNotes: checked && formatMetricsCheck(t`here`, checked) };
+  if (needsNoCertificate) {
+    const notes = [...rendered.notes, ...(await listNeedlessCertificateSteps(profile, state))];
+    return { ...rendered, notes, checked, checkNotes: checked && formatMetricsCheck(t`here`, checked) };
+  }
   return { ...rendered, bundle, checked, checkNotes: check ? formatCheck(bundle, profileArg, checked) : [] };
+}
+
+async function listNeedlessCertificateSteps({ name }: Profile, state: ClusterState): Promise<string[]> {
+  const copies = await state.installedClients.read();
+  if (!copies.some(({ kind, certificate }) => kind === 'prometheus' && certificate)) return [];
+  return [
+    t`Client files previously copied to Prometheus are no longer needed but still grant access to all data. Once Prometheus uses this job, remove them from its host:`,
+    ...getInstallPlace('prometheus', name).folders.map(({ path }) => `  sudo rm -r ${path}`),
+  ];
 }
 
 function formatCheck({ client, why, next }: Bundle, profileArg: string, checked?: CheckResult): string[] {

@@ -52,7 +52,7 @@ certificates: { clients: [{ commonName: root }, { commonName: patroni, anonymous
 it('writes Prometheus’ targets, without a certificate where metrics need none', async () => {
   const command = `handoff prometheus ./lab.yaml ${FLAGS} --yes`;
   await cluster.configure(consumer('prometheus'));
-  await cluster.expectRun(`${command} --format file-sd`, 0, [
+  await cluster.expectRun(`${command} --format file-sd --client root`, 0, [
     '/etc/prometheus/etcd-lab/client-key.pem 0640 root:prometheus',
     '/etc/prometheus/file_sd/etcd-lab.yml 0644 root:root',
   ]);

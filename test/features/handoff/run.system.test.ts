@@ -70,7 +70,7 @@ describe.skipIf(binaries === undefined)('handoff of a running cluster', () => {
 
   it('prints the configuration while a member is down, and names that member', async () => {
     await cluster.stop('m3');
-    const { code, stdout, stderr } = await handoff('prometheus', './lab.yaml');
+    const { code, stdout, stderr } = await handoff('prometheus', './lab.yaml', '--client', 'root');
     expect(code).toBe(0);
     expect(parse(stdout).scrape_configs[0].static_configs).toHaveLength(3);
     expect(stderr).toContain('Checked from this computer: 2 of 3 endpoints respond using these files');

@@ -8,7 +8,7 @@ import { t } from '../../../base/language.ts';
 import { formatOnHost } from '../../../hosts/service-commands.ts';
 import { warn } from '../../../plan/finding.ts';
 import type { ClientKind } from '../../../profile/consumers.ts';
-import { renderPrometheus } from '../render/prometheus.ts';
+import { listJobSteps, renderPrometheus } from '../render/prometheus.ts';
 import { k3s } from './k3s.ts';
 import { kubeadm } from './kubeadm.ts';
 import { patroni } from './patroni.ts';
@@ -47,10 +47,7 @@ const prometheus: Program = {
     return file ? [file] : [];
   },
   listNextSteps: (hosts) => [
-    t`Add to prometheus.yml; if it already has scrape_configs, add the job there.`,
-    ...renderPrometheus({ ...hosts[0].input, format: 'file-sd' })
-      .content.split('\n')
-      .map((line) => `  ${line}`),
+    ...listJobSteps(hosts[0].input.profile, 'file-sd'),
     t`Then restart ${'Prometheus'}.`,
     ...hosts.map((each) => `  ${formatAsRoot(each, restartService(each, 'prometheus'))}`),
   ],

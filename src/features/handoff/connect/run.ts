@@ -34,6 +34,7 @@ import type { LoadedProfile } from '../../../profile/store.ts';
 import { createOwnFileError, parseChangedProfile } from '../../../runner/profile-edit.ts';
 import type { OperationRequest } from '../../../runner/run.ts';
 import { ClusterState } from '../../../state/cluster.ts';
+import { formatMetricsFields, METRICS_FIELDS, needsMetricsPort, withOpenMetrics } from '../metrics-port.ts';
 import { fetchMissingRoot } from '../program-ca.ts';
 import { assertPatroniCanConnect } from '../render/patroni.ts';
 import { getInstallPlace, listClientHosts } from '../render/places.ts';
@@ -76,11 +77,15 @@ export async function buildRequest(
     throw new WizardError('bad-input', t`${currentProfile.name} has no client "${namedClient}".`, {
       next: [t`Add it under certificates.clients in the profile, run a replay, then run this again.`],
     });
-  const addsClient = !isExistingClient && hosts.some((host) => needsCertificate(currentProfile, kind, host));
+  const opensMetrics =
+    kind === 'prometheus' && hosts.length > 0 && (await needsMetricsPort(io, currentProfile, { client: namedClient }));
+  const needsClient = !opensMetrics && hosts.some((host) => needsCertificate(currentProfile, kind, host));
+  const addsClient = !isExistingClient && needsClient;
   const controlPlaneEndpoint = kind === 'kubeadm' ? chooseEndpoint(loaded, hosts, endpoint) : undefined;
   const podSubnet = kind === 'kubeadm' ? choosePodSubnet(currentProfile, podNetworkCidr) : undefined;
   const apply = (file: ProfileFile) => {
     const connected = withConsumer(file, kind, hosts, { client, controlPlaneEndpoint, podSubnet });
+    if (opensMetrics) return withOpenMetrics(connected, currentProfile);
     return addsClient ? withClient(connected, currentProfile, kind, client) : connected;
   };
   const file = apply(loaded.file);
@@ -90,6 +95,7 @@ export async function buildRequest(
     throw createOwnFileError(loaded, [
       t`Set these fields in the file, then run the same command again:`,
       `consumers: ${JSON.stringify(file.consumers)}`,
+      ...(opensMetrics ? formatMetricsFields(currentProfile) : []),
       ...(addsClient ? [`certificates: ${JSON.stringify(file.certificates)}`] : []),
     ]);
   // `needsRoot`: the program verifies the chain up to the root CA, so its CA file must include that.
@@ -114,8 +120,7 @@ export async function buildRequest(
       ? t`${title} has its files, but needs the steps below before it can run.`
       : headline;
   // Without a certificate, Prometheus depends on the profile's open metrics port.
-  const usesOpenPort = kind === 'prometheus' && hosts.some((host) => !needsCertificate(currentProfile, kind, host));
-  const metricsFields = usesOpenPort ? ['etcd.metricsUrl', 'hosts.*.metricsUrl'] : [];
+  const metricsFields = kind === 'prometheus' && hosts.length > 0 && !needsClient ? METRICS_FIELDS : [];
   return {
     profile: { ...loaded, profile },
     profileName: reference,

@@ -60,8 +60,9 @@ async function verifyClient(
   // Without a client certificate, Prometheus reads the members' open metrics port.
   if (copy.kind === 'prometheus' && copy.client === undefined) {
     const { problems } = await checkMetrics(profile, (url) => dialFrom(transport, url));
-    if (problems.length > 0) throw createError(problems.map(({ name, error }) => `${name}: ${error}`));
-    return [];
+    if (problems.length === 0) return [];
+    const reasons = problems.map(({ name, error }) => `${name}: ${error}`);
+    throw createError(reasons, await listFirewallSteps(profile, members, signal));
   }
   const { path: file, content } = getSettings(inspection);
   const { host } = await openRemoteHost(transport, signal);

@@ -15,25 +15,21 @@ import { listAlerts } from './prometheus-alerts.ts';
 
 const toYaml = (value: unknown) => stringify(value, { lineWidth: 0 }).trimEnd();
 
+// etcd's own dashboards and alerts find the job by the "etcd" in its name.
+const getJobName = ({ name }: Profile) => `etcd-${name}`;
+const getTargetsFile = (profile: Profile) => `/etc/prometheus/file_sd/${getJobName(profile)}.yml`;
+
 export function renderPrometheus(input: HandoffInput<'prometheus'>): Rendered {
   const { profile, profileArg, format } = input;
-  // etcd's own dashboards and alerts find the job by the "etcd" in its name.
-  const name = `etcd-${profile.name}`;
-  if (format === 'alerts') return renderAlerts(profile, profileArg, name);
-  const { usesMetricsPort, scheme, groups } = findTargets(profile);
-  const targetsFile = `/etc/prometheus/file_sd/etcd-${profile.name}.yml`;
-  const { folders, files } = getInstallPlace('prometheus', profile.name);
+  if (format === 'alerts') return renderAlerts(profile, profileArg, getJobName(profile));
+  const { scheme, groups } = findTargets(profile);
+  const targetsFile = getTargetsFile(profile);
   const notes =
     scheme === 'http'
       ? [
           t`Metrics are served on a separate port that requires no certificate. Anyone who can reach it can read them: names and sizes, but no keys or values.`,
-          t`Client files previously copied to Prometheus are no longer needed but still grant access to all data. Once Prometheus uses this job, remove them from its host:`,
-          ...folders.map(({ path }) => `  sudo rm -r ${path}`),
         ]
       : [
-          usesMetricsPort
-            ? t`Metrics are scraped over https from etcd’s metrics listener (metricsUrl).`
-            : t`Metrics are scraped from the client port because these members’ metricsUrl is reachable only locally.`,
           t`This certificate also grants access to all data. To scrape without one, add this to the profile, run a replay, then run this again:`,
           `  etcd: { metricsUrl: "${OPEN_METRICS_URL}" }`,
           ...listFileNotes('prometheus', input),
@@ -41,15 +37,8 @@ export function renderPrometheus(input: HandoffInput<'prometheus'>): Rendered {
   const file = { path: targetsFile, content: `${toYaml(groups)}\n` };
   if (format === 'targets')
     return { content: toYaml(groups), notes: [t`Save as ${targetsFile}, or let --install write it.`, ...notes], file };
-  // `scrape` lists the targets in the job itself. `file-sd` refers to the targets file.
-  const job = {
-    job_name: name,
-    scheme,
-    ...(scheme === 'https' && { tls_config: { ca_file: files.ca, cert_file: files.cert, key_file: files.key } }),
-    ...(format === 'scrape' ? { static_configs: groups } : { file_sd_configs: [{ files: [targetsFile] }] }),
-  };
   return {
-    content: toYaml({ scrape_configs: [job] }),
+    content: renderJob(profile, format),
     notes: [
       t`Add to prometheus.yml; if it already has scrape_configs, add the job there.`,
       ...(format === 'file-sd'
@@ -65,6 +54,29 @@ export function renderPrometheus(input: HandoffInput<'prometheus'>): Rendered {
     ...(format === 'file-sd' && { file }),
   };
 }
+
+/** `scrape` lists the targets in the job itself. `file-sd` refers to the targets file. */
+type JobFormat = 'scrape' | 'file-sd';
+
+function renderJob(profile: Profile, format: JobFormat): string {
+  const { scheme, groups } = findTargets(profile);
+  const { files } = getInstallPlace('prometheus', profile.name);
+  const job = {
+    job_name: getJobName(profile),
+    scheme,
+    ...(scheme === 'https' && { tls_config: { ca_file: files.ca, cert_file: files.cert, key_file: files.key } }),
+    ...(format === 'scrape' ? { static_configs: groups } : { file_sd_configs: [{ files: [getTargetsFile(profile)] }] }),
+  };
+  return toYaml({ scrape_configs: [job] });
+}
+
+/** The job as lines of a run's summary. */
+export const listJobSteps = (profile: Profile, format: JobFormat): string[] => [
+  t`Add to prometheus.yml; if it already has scrape_configs, add the job there.`,
+  ...renderJob(profile, format)
+    .split('\n')
+    .map((line) => `  ${line}`),
+];
 
 function renderAlerts({ name: cluster }: Profile, profileArg: string, job: string): Rendered {
   const rules = listAlerts(cluster, job).map(({ name, severity, for: duration, expr, summary }) => ({
@@ -99,7 +111,6 @@ function findTargets(profile: Profile) {
     ? reachableMetrics
     : members.map(({ name, clientUrl }) => ({ name, target: clientUrl.replace('https://', '') }));
   return {
-    usesMetricsPort,
     scheme: usesMetricsPort ? scheme : 'https',
     // `instance` has to be the only label. etcd's own alerts sum over it, and any other label would make each member a cluster
     // of its own.
