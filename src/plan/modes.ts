@@ -36,10 +36,12 @@ const atMost =
  * For a parent folder, which may also hold the files of others. It is opened only if the user etcd certainly cannot
  * pass: the group's bits may stand for an ACL. Other accounts must not be able to rename what is in it.
  */
-const passable: ModeRule = ({ mode, owner }) => {
-  const isClosed = owner === 'root' && (mode & 0o011) === 0;
-  const safeMode = mode & STICKY ? mode : mode & ~0o002;
-  return (isClosed ? safeMode | 0o001 : safeMode) & PERMISSIONS;
+const passable: ModeRule = ({ mode, owner, group }) => {
+  const safeMode = (mode & STICKY ? mode : mode & ~0o002) & PERMISSIONS;
+  if (owner !== 'root') return safeMode;
+  // The bits of others do not apply to a member of the folder's group.
+  if (group === 'etcd') return safeMode | 0o010;
+  return mode & 0o011 ? safeMode : safeMode | 0o001;
 };
 
 /** The parents that the wizard creates below its own places. Any other parent is the user's, and left to the doctor. */

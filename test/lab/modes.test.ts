@@ -117,6 +117,6 @@ describe.skipIf(released === undefined)('a cluster of 1.7.0', () => {
     await lab.host(0).sh('chmod -R go-rwx /srv/apps; systemctl restart --no-block etcd; sleep 2');
     await run(REPLAY, [4]);
     await run(FIX);
-    expect(await lab.host(0).sh('stat -c %a /srv/apps')).toBe('701\n');
+    expect(await lab.host(0).sh('stat -c %a /srv/apps')).toBe('710\n');
   });
 });

@@ -33,6 +33,7 @@ describe('a replay', () => {
     ['/usr/local/lib/etcd-wizard/current/etcd', 0o700, '755', { kind: 'file' }],
     ['/var/backups/etcd-wizard/homelab', 0o755, '700'],
     [DATA_HOME, 0o700, '701'],
+    [DATA_HOME, 0o700, '710', { group: 'etcd' }],
     [DATA_HOME, 0o777, '775'],
   ])('corrects %s without a restart', (path, mode, wanted, more) => {
     expect(plan(path, { mode, ...more })).toEqual([`${path} ${wanted}`]);

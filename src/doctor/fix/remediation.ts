@@ -22,7 +22,7 @@ export interface Remediation {
   /** Effective settings of members with a finding. Where they differ from this cluster's files, drop-ins are searched. */
   effective: Record<string, { flag: string; value: string; from: string }[]>;
   /** Folders and files that the member's user cannot access. */
-  closed: { host: string; path: string }[];
+  closed: { host: string; path: string; isOfEtcdGroup?: true }[];
   /** Members that are hung, or still run with older settings than their files have. */
   restarts: { host: string; reason: string }[];
   /** The member list still has peer URLs with http. */
@@ -55,7 +55,7 @@ export function buildRemediation(evidence: Evidence, { findings }: Pick<Diagnosi
     effective: Object.fromEntries(
       members.map(({ name, settings }) => [name, settings.filter(isExplicit).map(toPlainSetting)]),
     ),
-    closed: members.flatMap((member) => listClosedPaths(member).map((path) => ({ host: member.name, path }))),
+    closed: members.flatMap((member) => listClosedPaths(member)),
     dropIns: members.flatMap((member) => [
       ...listFaultyDropIns(member, findings),
       ...listNewDropIns(member, findings, evidence.sinceHealthy),
@@ -71,13 +71,14 @@ const isExplicit = ({ kind }: MemberEvidence['settings'][number]): boolean => ki
 const toPlainSetting = ({ flag, value, from }: MemberEvidence['settings'][number]) => ({ flag, value, from });
 
 /** The paths that the member's user cannot access, from texts such as "/var/lib (mode 0700, root:root)". */
-const listClosedPaths = ({ files, dataDir }: MemberEvidence): string[] => [
-  ...new Set(
-    [...Object.values(files).map((file) => file.denied), dataDir?.denied].flatMap(
-      (denied) => /^(\/[^()\n]{0,4096}) \(/.exec(denied ?? '')?.[1] ?? [],
-    ),
-  ),
-];
+function listClosedPaths({ name, files, dataDir }: MemberEvidence): Remediation['closed'] {
+  const denials = unique([...Object.values(files).map((file) => file.denied), dataDir?.denied]);
+  return denials.flatMap((denied = '') => {
+    const path = /^(\/[^()\n]{0,4096}) \(/.exec(denied)?.[1];
+    if (path === undefined) return [];
+    return { host: name, path, ...(/:etcd[,)]/.test(denied) && { isOfEtcdGroup: true as const }) };
+  });
+}
 
 /**
  * Suspects the drop-ins that changed since the member last worked, if no known cause explains why it is down. Any line
