@@ -31,7 +31,15 @@ const IDS_BY_SEVERITY = [
   ...['rotation-at-once', 'restart-outage', 'drill-outage', 'defragmentation-outage', 'drill-control-plane'],
   ...['client-restore', 'client-outage', 'client-restarts'],
   // Clients keep working.
-  ...['member-change', 'replaces-healthy', 'upgrade', 'history-deleted', 'auto-compaction', 'host-skipped'],
+  ...[
+    'member-change',
+    'replaces-healthy',
+    'access-revoked',
+    'upgrade',
+    'history-deleted',
+    'auto-compaction',
+    'host-skipped',
+  ],
 ];
 
 const getRank = ({ id }: PreflightFinding): number =>

@@ -115,7 +115,7 @@ const CASES: Record<string, Case> = {
   },
   'members: remove': {
     prepare: start({ kind: 'members', edit: { verb: 'remove', name: 'pi2' } }, K3S),
-    losses: ['member-change'],
+    losses: ['member-change', 'access-revoked'],
   },
   'members: replace': {
     prepare: start({ kind: 'members', edit: { verb: 'replace', name: 'pi2' } }),
@@ -142,7 +142,7 @@ const CASES: Record<string, Case> = {
   },
   rescue: {
     prepare: start({ kind: 'rescue' }, K3S, () => cluster.loseMajority()),
-    losses: ['last-writes', 'hosts-left-out', 'second-cluster', 'client-restore'],
+    losses: ['last-writes', 'hosts-left-out', 'second-cluster', 'client-restore', 'access-revoked'],
   },
   'save-daily': { prepare: start({ kind: 'save-daily' }) },
   'stop-daily': { prepare: start({ kind: 'stop-daily' }, 'snapshot schedule lab'), losses: ['setting-changed'] },
@@ -151,7 +151,10 @@ const CASES: Record<string, Case> = {
   drill: { prepare: start({ kind: 'drill' }) },
   defrag: { prepare: start({ kind: 'defrag' }, swell), losses: ['history-deleted'] },
   connect: { prepare: start({ kind: 'connect', program: 'k3s', hosts: 'pi1' }) },
-  disconnect: { prepare: start({ kind: 'disconnect', program: 'k3s' }, K3S), losses: ['client-removal'] },
+  disconnect: {
+    prepare: start({ kind: 'disconnect', program: 'k3s' }, K3S),
+    losses: ['client-removal', 'access-revoked'],
+  },
   uninstall: { prepare: start({ kind: 'uninstall' }), losses: ['cluster-ends'] },
   'start-empty': { prepare: start({ kind: 'start-empty' }), losses: ['cluster-ends'] },
   'doctor: a repair': { prepare: async () => toPlan(await planRepair(trustsOtherCa), undefined) },

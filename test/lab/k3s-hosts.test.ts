@@ -129,9 +129,7 @@ describe('the hosts of K3s', { timeout: 400_000 }, () => {
   });
 
   it('are disconnected on request, and stay so', async () => {
-    const [, revoke = ''] =
-      /etcd-wizard (certs revoke .*)/.exec(await run('handoff k3s homelab --disconnect --yes')) ?? [];
-    await run(`${revoke} --yes`);
+    await run('handoff k3s homelab --disconnect --yes');
     await run('plan homelab');
     expect(await server().exists(KEY)).toBe(false);
   });

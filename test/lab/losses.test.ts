@@ -169,7 +169,7 @@ it('counts the writes that lost hosts accepted after their return', { timeout },
   const lost = lab.hosts.slice(1);
   await Promise.all(lost.map(switchOff));
   const rescued = await run(`${RESCUE} --yes`);
-  expect(Object.keys(rescued)).toEqual(['last-writes', 'hosts-left-out', 'second-cluster']);
+  expect(Object.keys(rescued)).toEqual(['last-writes', 'hosts-left-out', 'second-cluster', 'access-revoked']);
   await switchOnWithoutAnswer(lost, lab.host(0));
   await write(lab.host(1), 10);
   // The rescued cluster gets the higher revision.

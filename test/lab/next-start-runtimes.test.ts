@@ -5,8 +5,8 @@ import { hasKubelet, installKubelet, MANIFEST } from './kubelet.ts';
 import { Lab } from './lab.ts';
 import { describeRestarts, prepareCluster, provideRelease } from './next-start.ts';
 
-describe('a member under OpenRC with force-new-cluster in its configuration file', () => {
-  const path = '/etc/etcd/conf.yml';
+describe('a member under OpenRC with force-new-cluster in its service script', () => {
+  const path = '/etc/init.d/etcd';
   let lab: Lab;
   let edits: string[];
   let upgrade: string;
@@ -18,10 +18,14 @@ describe('a member under OpenRC with force-new-cluster in its configuration file
   });
   afterAll(async () => await lab?.stop());
 
-  const line = 'force-new-cluster: true';
+  const line = 'force-new-cluster=true';
   describeRestarts(
     () => lab,
-    { path, isOwnFile: true, set: (host) => host.sh(`grep -q "${line}" ${path} || echo "${line}" >>${path}`) },
+    {
+      path,
+      isOwnFile: true,
+      set: (host) => host.sh(`grep -q "${line}" ${path} || sed -i '/^FLAGS$/i ${line}' ${path}`),
+    },
     () => [...edits.slice(0, 1), upgrade],
   );
 });

@@ -68,7 +68,7 @@ describe('a replay gives the services of 1.7.0 the start check', () => {
     const world = mountData(newWorld(), '/var/lib/etcd');
     const facts = factsOf(world, 'pi3');
     facts.init = init;
-    const plan = planCluster(world.input);
+    const plan = planCluster({ ...world.input, postponesRevocationList: true });
     carryOut(world, plan, plan.actions);
     world.input.state.bootstrappedAt = world.input.now;
     observe(world);

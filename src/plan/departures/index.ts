@@ -153,7 +153,7 @@ function describeDepartures(
             isUnmet: true,
             isUndone: true,
           })
-        : warn('certificates-revoked', [], {
+        : warn('access-revoked', [], {
             what: t`The certificates of ${names} are revoked.`,
             why: '',
             isLoss: true,

@@ -9,7 +9,7 @@ const cluster = new FakeCluster('built', { members: ['pi1'] });
 
 it.each([
   [{ kind: 'replay', renew: 'all' }, 'controller: issue the client certificate root'],
-  [{ kind: 'revoke', client: 'root' }, 'pi1: write /etc/etcd/revoked.crl, /etc/etcd/etcd.conf'],
+  [{ kind: 'revoke', client: 'root' }, 'pi1: write /etc/etcd/revoked.crl'],
   [{ kind: 'rotate-ca' }, 'controller: trust the new CA alongside the old one'],
 ] as const)('the app plans %j', async (operation, step) => {
   expect(await operateInApp(cluster, operation)).toMatchObject({

@@ -42,7 +42,7 @@ it('gives the new endpoints to a client on a member that leaves', async () => {
 
 it('stops updating hosts that are no longer listed', async () => {
   await connect('pi1');
-  await connect('none', 'etcd-wizard certs revoke lab k3s');
+  await connect('none --json', '"access-revoked"');
   await run('certs renew lab --all');
   expect(read('pi1', CERTIFICATE)).not.toBe(await readCurrent());
 });
@@ -90,13 +90,14 @@ it('disconnects a host after showing a plan, also while the cluster is down', as
   await connect(`pi1,${OTHER}`);
   await cluster.expectRun('handoff k3s lab --disconnect --dry-run --json', 2, '"client-removal"');
   expect(read('pi4', CERTIFICATE)).toBeDefined();
-  await run(`handoff k3s lab --disconnect ${OTHER}`, 'etcd-wizard certs revoke lab k3s');
+  await run(`handoff k3s lab --disconnect ${OTHER} --json`, '"access-revoked"');
   await run('replay lab');
   expect([read('pi4', CERTIFICATE), read('pi1', CERTIFICATE)]).toEqual([undefined, await readCurrent()]);
   // The fake hosts have K3s installed, which must not fall back to SQLite.
   expect(read('pi4', DROP_IN)).toContain('datastore-endpoint');
   for (const name of ['pi1', 'pi2', 'pi3'] as const) await cluster.etcd.halt(name);
-  await run('handoff k3s lab --disconnect');
+  await cluster.expectRun('handoff k3s lab --disconnect --yes --json', 4, '"revocation-unfinished"');
+  expect(cluster.etcd.isRunning('pi1')).toBe(false);
   expect(read('pi1', CERTIFICATE)).toBeUndefined();
 });
 

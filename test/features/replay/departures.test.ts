@@ -30,7 +30,7 @@ async function addClient(fields = ''): Promise<string> {
 it('revokes a removed client without a restart, and gives it a new certificate when it returns', async () => {
   const serial = await addClient();
   await cluster.configure();
-  await cluster.expectRun('plan lab --json', 2, '"certificates-revoked"');
+  await cluster.expectRun('plan lab --json', 2, '"access-revoked"');
   expect((await cluster.state.read()).resolved?.revoked).toBeUndefined();
   expect(await run('replay lab')).not.toContain(RESTART);
   expect(listRevoked('pi2')).toEqual([serial]);

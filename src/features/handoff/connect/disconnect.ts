@@ -154,7 +154,7 @@ const planProfileEdit = (program: string, hosts: readonly ClientHost[]) =>
   });
 
 const warnOfRevocation = (client: string, staying: readonly ClientHost[]) =>
-  warn('certificates-revoked', [], {
+  warn('access-revoked', [], {
     what: t`The certificates of ${client} are revoked.`,
     why: staying.length > 0 ? t`A new one is installed on ${formatList(staying)} first.` : '',
     isLoss: true,

@@ -85,7 +85,8 @@ const REVOCATIONS = `- name: Keep the list of revoked certificates
     owner: root
     group: root
     mode: "0644"
-  notify: Restart etcd
+    # A host's list may have revocations that are newer than this export.
+    force: false
 
 `;
 

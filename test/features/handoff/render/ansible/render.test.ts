@@ -62,12 +62,12 @@ describe('renderAnsible', () => {
 
   it('keeps the list of revoked certificates, without which members refuse everybody', () => {
     const { world, files } = render();
-    expect(Object.keys(files).filter((path) => path.endsWith('.crl'))).toEqual([]);
+    expect(parseCrl(Buffer.from(files['roles/etcd/files/revoked.crl'] ?? ''))?.serials).toEqual([]);
     revoke(world, 'root');
     complete(world);
     const revoked = renderAnsible(buildClusterView(world.input), CAS);
     expect(revoked['roles/etcd/templates/etcd.conf.j2']).toContain('ETCD_CLIENT_CRL_FILE="/etc/etcd/revoked.crl"');
-    expect(revoked['roles/etcd/tasks/main.yml']).toContain('revoked.crl');
+    expect(revoked['roles/etcd/tasks/main.yml']).toMatch(/revoked\.crl\n(?: .*\n)*? +force: false/);
     const list = revoked['roles/etcd/files/revoked.crl'] ?? expect.fail('no list');
     expect(parseCrl(Buffer.from(list))?.serials).toHaveLength(1);
   });
