@@ -76,7 +76,7 @@ export async function runCommandLine({ argv, environment, ...streams }: Invocati
   delete environment.NODE_TLS_REJECT_UNAUTHORIZED;
   setCommandNames((await import('./commands/names.ts')).COMMAND_NAMES);
   const { FEATURE_HOOKS } = await import('./features/index.ts');
-  const outcomes = new Outcomes();
+  const outcomes = new Outcomes({ isAttended: stdin.isTTY === true });
   const makeIo = (flags: GlobalFlags): CommandIo => ({
     ...streams,
     out: createPrinter(stdout, flags),

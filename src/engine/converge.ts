@@ -9,7 +9,6 @@ import type { HostFacts } from '../base/facts.ts';
 import { formatStamp } from '../base/format.ts';
 import type { Transport } from '../hosts/transport.ts';
 import { listNeededEdits } from '../plan/applied/needed-edits.ts';
-import type { PreflightFinding } from '../plan/finding.ts';
 import type { PlanInput } from '../plan/input.ts';
 import { type Difference, withoutOverlapping } from '../profile/differences.ts';
 import { addProgress, markRetry } from './failures.ts';
@@ -23,12 +22,6 @@ import { findWaitingEdits, withoutWaitingEdits } from './scope.ts';
 import { listUndone } from './undone.ts';
 
 export type { ConvergeResult };
-
-declare module './phases.ts' {
-  interface ConvergeResult {
-    missed?: PreflightFinding[];
-  }
-}
 
 /**
  * @returns `declined` also after a dry run

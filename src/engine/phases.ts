@@ -13,7 +13,7 @@ import { planRecord } from '../plan/applied/index.ts';
 import { hasUnappliedFields } from '../plan/applied/keep-settings.ts';
 import { isSamePlan } from '../plan/compare-plans.ts';
 import { replacesRevokedClient } from '../plan/departures/index.ts';
-import { isBlocked, listUnmet } from '../plan/finding.ts';
+import { isBlocked, listUnmet, type PreflightFinding } from '../plan/finding.ts';
 import type { PlanChange } from '../plan/interaction.ts';
 import type { Plan, Waiting } from '../plan/types.ts';
 import { needsSnapshotFirst } from '../plan/upgrade-snapshot.ts';
@@ -40,8 +40,8 @@ export interface ConvergeResult {
   applied?: ConvergeOptions['profile'];
   /** Hosts that a finished repair has left out. */
   skipped?: string[] | undefined;
-  /** Ids of the warnings about what was asked for and not done. */
-  undone?: string[];
+  /** The warnings about what was asked for and not done; after a dry run, about what would not be done. */
+  missed?: PreflightFinding[];
 }
 
 /** Result with one set of connections. Signing by an external CA may take days, so the run reconnects afterwards. */

@@ -28,6 +28,12 @@ export class Outcomes {
   #task = '';
   #replayCompletes: ReplayCompletes = 'never';
 
+  readonly #isAttended: boolean;
+
+  constructor({ isAttended = false } = {}) {
+    this.#isAttended = isAttended;
+  }
+
   /** The following runs belong to this choice of the user. A command line is a single task, and needs no name. */
   beginTask(task: string): void {
     this.#task = task;
@@ -69,7 +75,10 @@ export class Outcomes {
       this.#failures.set(task, { cluster: undefined, exitCode, hasBegun: true, replayCompletes: 'never' });
   }
 
-  /** Runs a menu's entry, which may also fail before or after its runs. */
+  /**
+   * Runs a menu's entry, which may also fail before or after its runs. That counts only for a script. At a terminal it is
+   * like a field that the app rejects.
+   */
   async trackTask(task: string, work: () => Promise<unknown>): Promise<void> {
     this.beginTask(task);
     const earlier = this.#failures.get(task);
@@ -79,7 +88,8 @@ export class Outcomes {
       if (earlier?.cluster === undefined && !hasRecorded()) this.#failures.delete(task);
     } catch (thrown) {
       // The failure of a run says more than a later error outside one.
-      if (!hasRecorded() && earlier?.cluster === undefined) this.record(undefined, asWizardError(thrown));
+      if (!this.#isAttended && !hasRecorded() && earlier?.cluster === undefined)
+        this.record(undefined, asWizardError(thrown));
       throw thrown;
     }
   }

@@ -41,7 +41,7 @@ export async function runWithFrontend(io: CommandIo, title: string, start: Start
     };
     const finish = ({ outcome, summary, skipped, undone }: Omit<Finished, 'type' | 'elapsedMs'>) => {
       const elapsedMs = Math.round(performance.now() - startedAt);
-      record({ type: 'finished', outcome, elapsedMs, summary, skipped, undone });
+      record({ type: 'finished', outcome, elapsedMs, summary, skipped, undone: undone?.length ? undone : undefined });
     };
     try {
       const end = await start({ ...run, emit: record });

@@ -190,6 +190,8 @@ export interface Rotation {
   atOnce?: true;
   /** The rotation follows a theft. This holds for whichever command continues it. */
   stolen?: true;
+  /** The run that began it has removed the thief's SSH key or member, or the thief had neither. */
+  isThiefOut?: true;
   /** How the old CA signs until all members trust the new one; absent if it cannot. */
   signer?: Profile['ca'];
 }

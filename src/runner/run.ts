@@ -52,7 +52,7 @@ export async function startRequest(
   };
   // The run itself reports a damaged state.
   const before = await new ClusterState(io.paths.state, request.profile.profile.name).read().catch(() => undefined);
-  const ownEnd = await (request.around?.(converge, run) ?? converge(request, run));
+  const ownEnd: RunEnd = await (request.around?.(converge, run) ?? converge(request, run));
   // A replay cannot do what the wrapper itself has left undone.
   if (ownEnd.undone?.length) io.outcomes?.setReplayCompletes('never');
   const undone = unique([...(lastFinished.undone ?? []), ...(ownEnd.undone ?? [])]);

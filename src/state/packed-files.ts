@@ -180,9 +180,9 @@ const rotation = z.object({
   cas: z.partialRecord(anchor, z.object({ from: caPart, to: caPart })),
   atOnce: isSet,
   stolen: isSet,
+  isThiefOut: isSet,
   signer: ca.optional(),
 } satisfies Fields<Rotation>);
-
 const getOperationsSchema = (cluster: string) => {
   const entry = z.object({
     kind: z.enum(['members', 'addresses', 'packages']),

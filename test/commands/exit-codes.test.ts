@@ -27,6 +27,10 @@ async function failNextRestart(): Promise<void> {
   await cluster.edit(/^etcd:\n/m, 'etcd:\n  extraArgs: { log-level: warn }\n');
   cluster.failures.set('pi1', START);
 }
+async function breakOffTheft(): Promise<void> {
+  cluster.failures.set('pi1', START);
+  await cluster.expectRun('certs rotate-ca lab --stolen', 4, [], replying('kit', 'y'));
+}
 const reportFolder = (line: string) => () => {
   const { answer } = hosts.pi2;
   hosts.pi2.answer = (request) => (request.script.includes('is_gone') ? { stdout: line } : answer(request));
@@ -44,6 +48,9 @@ it.each<[situation: string, line: string, code: number, arrange: () => unknown, 
   ['a restart while that client is outdated', 'restart lab --yes', 0, missClient],
   ['a replay while an up-to-date client is off', 'replay lab --yes', 0, loseClientHost],
   ['a new CA that misses a client', 'certs rotate-ca lab --yes', 4, loseClientHost],
+  ['connecting a client again that is off', `handoff k3s lab --hosts ${OTHER} --no-check --yes`, 4, loseClientHost],
+  ['disconnecting a client that is off', 'handoff k3s lab --disconnect --yes', 4, loseClientHost],
+  ['a theft that is resumed after its questions', 'certs rotate-ca lab --yes', 0, breakOffTheft],
   ['a replay that lacks the token for alerts', 'replay lab --yes', 4, wantAlerts],
   ['a renewal beside those alerts', 'certs renew lab --all --yes', 0, wantAlerts],
   ['an uninstall that misses a host', 'uninstall lab --confirm lab --yes', 4, turnOff('pi3')],

@@ -41,7 +41,7 @@ describe('etcd-wizard --plain with piped input', () => {
       '<',
       'q',
     );
-    expect(code).toBe(0);
+    expect(code).toBe(6);
     expect(stdout).toContain('10.0.11.1 etcd1.home');
     expect(stdout).toMatch(/controller +CA +missing/);
     expect(stderr).toContain('homelab: new, not set up yet - 1 host, external');
@@ -55,7 +55,7 @@ describe('etcd-wizard --plain with piped input', () => {
       ...['hand-offs', 'dns', 'hosts', 'save', 'copies/hosts', 'bind', 'save', 'copies/hosts', 'n', '<', '<'],
       ...['certificates', 'requests', 'export', '<', 'export', '', '<', '<', 'q'],
     );
-    expect(code, stderr).toBe(0);
+    expect(code, stderr).toBe(1);
     expect(stdout).toMatch(/^member +address +role +DNS names +client URL$/m);
     expect(stdout).toMatch(/10\.0\.11\.1 +unknown +etcd1\.home +https:\/\/etcd1\.home:2379/);
     expect(stdout).toContain('This computer has no client certificate for homelab.');
@@ -106,7 +106,7 @@ describe('etcd-wizard --plain with piped input', () => {
 
   it('reports a host that replay cannot reach, and returns to the menu', async () => {
     const { code, stderr } = await menu('homelab', 'replay', 'hand-offs', '<', '<', 'q');
-    expect(code).toBe(0);
+    expect(code).toBe(1);
     expect(stderr).toContain('127.0.0.9');
     expect(stderr).toContain('Client settings for homelab');
   });

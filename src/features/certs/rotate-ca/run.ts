@@ -101,7 +101,7 @@ export async function rotate(
         '',
         t`The new intermediate CA’s key gets the passphrase that you passed. Use that one for renewals from now on.`,
       );
-    const undone = isStolen && !options.isThiefOut ? ['thief-has-access'] : undefined;
+    const undone = isStolen && !options.isThiefOut && !rotation.isThiefOut ? ['thief-has-access'] : undefined;
     lastResult = { outcome, skipped, undone, summary: [...summary, ...steps, ...remainingAccess, ...advice] };
     // The next phase would lock these clients out, so the user deals with them first, unless --all-phases is given.
     const hasUnreadyClients = plan.findings.some(({ id }) => id === 'client-restart' || id === 'client-outdated');
@@ -186,7 +186,8 @@ export async function preparePhase(
     throw isStolen && isCausedByCa ? withSelfSigned(thrown, commands.withoutCaFlags) : thrown;
   });
   // `before` is the record of the abandoned rotation, which this one replaces.
-  const step = currentRotation ? { ...firstStep, before: currentRotation } : firstStep;
+  const step: RotationStep = currentRotation ? { ...firstStep, before: currentRotation } : firstStep;
+  if (options.isThiefOut) step.rotation = { ...step.rotation, isThiefOut: true };
   return {
     profile: { ...loaded, profile },
     profileName: name,

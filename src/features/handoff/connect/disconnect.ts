@@ -104,8 +104,11 @@ export async function disconnect(
     const revokes = changesProfile && hadCertificate && (await state.read()).bootstrappedAt !== undefined;
     if (revokes) plan.findings.push(warnOfRevocation(client, stayingHosts));
     run.emit({ type: 'plan', plan });
-    if (plan.actions.length === 0)
-      return { outcome: 'nothing-to-do', summary: [t`Nothing was changed.`, ...(await disconnector.conclude())] };
+    const listMissed = () => disconnector.warnings.flatMap(({ id, isUndone }) => (isUndone ? id : []));
+    if (plan.actions.length === 0) {
+      const summary = [t`Nothing was changed.`, ...(await disconnector.conclude())];
+      return { outcome: 'nothing-to-do', summary, undone: listMissed() };
+    }
     const isShownAgain = false;
     if (!(await run.interaction.acceptPlan(plan, isShownAgain))) return DECLINED;
     // The set receives the hosts that were changed, which this command does not need.
@@ -134,9 +137,13 @@ export async function disconnect(
       ? t`${title} is disconnected, but some of its files remain.`
       : t`${title} is disconnected on ${formatList(hosts)}.`;
     const summary = [headline, ...(await disconnector.conclude())];
-    if (!revokes) return { outcome: 'saved', summary };
+    const missed = listMissed();
+    if (!revokes) return { outcome: 'saved', summary, undone: missed };
+    // A replay finishes a revocation, but no longer knows the hosts whose files stay.
+    io.outcomes?.setReplayCompletes(missed.length > 0 ? 'never' : 'once-begun');
     const revocation = await revokeDropped(io, name, options, run);
-    return { outcome: 'saved', summary: [...summary, '', ...revocation.summary], undone: revocation.undone };
+    const undone = [...missed, ...(revocation.undone ?? [])];
+    return { outcome: 'saved', summary: [...summary, '', ...revocation.summary], undone };
   } catch (thrown) {
     throw withResumeCommand(thrown, command);
   } finally {

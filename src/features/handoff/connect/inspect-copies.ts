@@ -113,9 +113,9 @@ function classifyFailure(
   // The host was reached, so the fault to report is that `certificates.clients` lacks the copy's client.
   if (isUnlisted(run.profile, copy) && connections.has(copy.host))
     return { warnings: [warnOfUnlistedClient(run, copy)] };
-  if (needsUpdate) return { warnings: [warnOutdated(run, copy, error)] };
-  if (isAskedFor) return { warnings: [{ ...stopConnecting(copy, error), severity: 'warn' }] };
-  return {};
+  if (!isAskedFor) return needsUpdate ? { warnings: [warnOutdated(run, copy, error)] } : {};
+  const finding = needsUpdate ? warnOutdated(run, copy, error) : stopConnecting(copy, error);
+  return { warnings: [{ ...finding, severity: 'warn', isUndone: true }] };
 }
 
 /** Runs the program's own checks on a host that is new, or that the user asks to connect, and sets its `hostFiles`. */
