@@ -77,7 +77,7 @@ it('keeps the stored K3s token when a server reports another one', async () => {
 it('names a connected host that it has to skip when the user connects it again', async () => {
   await connect(`pi1,${OTHER}`);
   cluster.hosts.pi4.refusesLogins = true;
-  await connect(`pi1,${OTHER} --json`, '"id":"client-host","severity":"warn"');
+  await runPartly(`handoff k3s lab --hosts pi1,${OTHER} --no-check --json`, '"id":"client-host","severity":"warn"');
 });
 
 /** Has a host answer the script that contains `part`. */
