@@ -1,9 +1,9 @@
 /** What the app prints on exit. A message is dropped once a later run has made it obsolete. */
 
 import { asWizardError } from '../src/base/errors.ts';
+import type { FinishedRun } from '../src/base/outcomes.ts';
+import { Outcomes } from '../src/base/outcomes.ts';
 import { nameProgram } from '../src/base/program-name.ts';
-import { Outcomes } from '../src/frontends/outcomes.ts';
-import type { RunEnd } from '../src/frontends/run-types.ts';
 import type { AppOperation } from './operations.ts';
 import { isSuccess } from './screens/run-progress.ts';
 import type { ExitReport, RunResult } from './services.ts';
@@ -71,7 +71,7 @@ export class ExitMessages {
   }
 }
 
-const hasEnded = (result: RunResult): result is RunResult & RunEnd =>
+const hasEnded = (result: RunResult): result is RunResult & FinishedRun =>
   isSuccess(result.outcome) || result.outcome === 'declined';
 
 /** Runs with the same name do the same work, so the later one replaces the result of the earlier one. */

@@ -1,9 +1,9 @@
 /** Services of the Ink app. Commands provide them, so that components access neither hosts nor files. */
 
 import type { WizardError } from '../src/base/errors.ts';
+import type { FinishedRun } from '../src/base/outcomes.ts';
 import type { CaAnswer } from '../src/ca/existing/check-answer.ts';
 import type { EtcdSource } from '../src/etcd/packages.ts';
-import type { RunEnd } from '../src/frontends/run-types.ts';
 import type { ProfileStatus } from '../src/health/status.ts';
 import type { HealthSource } from '../src/health/types.ts';
 import type { RunEvent } from '../src/plan/events.ts';
@@ -78,7 +78,7 @@ export interface AuthorityProbe {
   lines: { state: 'ok' | 'note' | 'warn' | 'failed'; text: string; next: string[] }[];
 }
 
-export interface RunResult extends Pick<RunEnd, 'undone' | 'meetsProfile' | 'isResumed'> {
+export interface RunResult extends Pick<FinishedRun, 'undone' | 'meetsProfile' | 'isResumed'> {
   /** `declined`: the user did not accept the plan. `waiting`: an external CA has yet to sign certificates. */
   outcome: 'healthy' | 'saved' | 'removed' | 'nothing-to-do' | 'declined' | 'waiting' | 'failed' | 'interrupted';
   /** Printed after the app has closed: what was done and what to do next. */

@@ -85,6 +85,7 @@ const PURE = [
   'src/base/language.ts',
   'src/base/group.ts',
   'src/base/nested.ts',
+  'src/base/outcomes.ts',
   // Reads how the program was started, which never changes.
   'src/base/program-name.ts',
   'src/base/quote.ts',

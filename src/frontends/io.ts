@@ -1,5 +1,6 @@
 /** Input, output and settings of a command, so that commands do not access `process`. */
 
+import type { Outcomes } from '../base/outcomes.ts';
 import { nameProgram } from '../base/program-name.ts';
 import type { RememberedSecrets } from '../ca/remembered-secrets.ts';
 import type { VaultSecrets } from '../ca/vault/secrets.ts';
@@ -13,7 +14,6 @@ import type { JournalKinds } from '../plan/journal-kinds.ts';
 import type { Profile, ProfileHost } from '../profile/schema.ts';
 import type { ClusterState } from '../state/cluster.ts';
 import type { ControllerPaths } from '../state/paths.ts';
-import type { Outcomes } from './outcomes.ts';
 import type { RunEnd } from './run-types.ts';
 
 export interface GlobalFlags {

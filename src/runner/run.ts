@@ -2,6 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { asWizardError, EXIT, WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
+import type { ReplayCompletes } from '../base/outcomes.ts';
 import { quote } from '../base/quote.ts';
 import { unique } from '../base/unique.ts';
 import type { ConvergeResult } from '../engine/converge.ts';
@@ -10,7 +11,6 @@ import { appliesWholeProfile } from '../engine/undone.ts';
 import { formatJsonLine } from '../frontends/headless.ts';
 import type { CommandIo } from '../frontends/io.ts';
 import { openLogFile } from '../frontends/log-file.ts';
-import type { ReplayCompletes } from '../frontends/outcomes.ts';
 import { createInteraction, runWithFrontend } from '../frontends/run.ts';
 import type { RunEnd } from '../frontends/run-types.ts';
 import { isRenewal, isRepair, isUpgrade } from '../plan/allowed.ts';

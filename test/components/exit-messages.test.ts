@@ -3,7 +3,7 @@ import { ExitMessages } from '../../components/exit-messages.ts';
 import type { AppOperation } from '../../components/operations.ts';
 import type { RunResult } from '../../components/services.ts';
 import { WizardError } from '../../src/base/errors.ts';
-import { Outcomes } from '../../src/frontends/outcomes.ts';
+import { Outcomes } from '../../src/base/outcomes.ts';
 
 it.each<[RunResult['outcome'][], number]>([
   [['failed'], 4],

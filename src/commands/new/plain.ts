@@ -88,8 +88,7 @@ export async function setUpTimer(io: CommandIo, name: string, access: AccessOpti
   const { setUpChosenTimer } = await import('../../features/certs/timer.ts');
   const { lines, problem } = await setUpChosenTimer(io, name, access);
   for (const line of lines) io.err(line);
-  if (problem !== undefined)
-    io.outcomes?.record(name, { outcome: 'healthy', summary: lines, undone: ['renewal-timer'] });
+  if (problem !== undefined) io.outcomes?.record(name, { outcome: 'healthy', undone: ['renewal-timer'] });
 }
 
 /**

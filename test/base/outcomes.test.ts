@@ -1,11 +1,10 @@
 import { expect, it } from 'vitest';
 import { WizardError } from '../../src/base/errors.ts';
-import { Outcomes, type ReplayCompletes } from '../../src/frontends/outcomes.ts';
-import type { RunEnd } from '../../src/frontends/run-types.ts';
+import { type FinishedRun, Outcomes, type ReplayCompletes } from '../../src/base/outcomes.ts';
 
-type Run = [task: string, result: RunEnd | WizardError, replayCompletes?: ReplayCompletes, cluster?: string];
+type Run = [task: string, result: FinishedRun | WizardError, replayCompletes?: ReplayCompletes, cluster?: string];
 
-const DONE: RunEnd = { outcome: 'healthy', summary: [] };
+const DONE: FinishedRun = { outcome: 'healthy' };
 const [STOPPED, BROKEN] = [new WizardError('preflight', 'Stopped.'), new WizardError('partly-applied', 'Broken.')];
 const REPLAY: Run = ['replay', { ...DONE, meetsProfile: true }, 'always'];
 const MISSED: Run = ['renewal', { ...DONE, undone: ['client-outdated'] }, 'once-begun'];

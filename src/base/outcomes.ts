@@ -1,7 +1,16 @@
 /** Decides the exit code from the results of the runs of a command, or of a session in the app or the plain menu. */
 
-import { asWizardError, EXIT, WizardError } from '../base/errors.ts';
-import type { RunEnd } from './run-types.ts';
+import { asWizardError, EXIT, WizardError } from './errors.ts';
+
+export interface FinishedRun {
+  outcome: 'healthy' | 'saved' | 'removed' | 'nothing-to-do' | 'declined';
+  /** Ids of what was asked for and not done, such as `client-outdated`. Any of them makes the exit code 4. */
+  undone?: string[] | undefined;
+  /** The run has verified that the hosts match the whole profile. */
+  meetsProfile?: boolean | undefined;
+  /** The run has finished an operation that an earlier one began. */
+  isResumed?: boolean | undefined;
+}
 
 /**
  * Which failures of a run are over once a later run has made the hosts match the profile: all (a replay), only those
@@ -45,7 +54,7 @@ export class Outcomes {
   }
 
   /** Records how a run ended. It replaces the earlier result of the same task. */
-  record(cluster: string | undefined, result: RunEnd | WizardError, hasStartedActions = false): void {
+  record(cluster: string | undefined, result: FinishedRun | WizardError, hasStartedActions = false): void {
     const replayCompletes = this.#replayCompletes;
     this.#replayCompletes = 'never';
     const earlier = this.#failures.get(this.#task);
@@ -119,10 +128,13 @@ export class Outcomes {
 }
 
 /** The user declined the plan, or canceled the run before it changed anything, and so no longer asks for the work. */
-const isWithdrawn = (result: RunEnd | WizardError): boolean =>
+const isWithdrawn = (result: FinishedRun | WizardError): boolean =>
   result instanceof WizardError ? result.code === 'interrupted' && !result.partial : result.outcome === 'declined';
 
-function isCompletedBy({ outcome, meetsProfile, isResumed }: RunEnd, { hasBegun, replayCompletes }: Failure): boolean {
+function isCompletedBy(
+  { outcome, meetsProfile, isResumed }: FinishedRun,
+  { hasBegun, replayCompletes }: Failure,
+): boolean {
   if (outcome === 'removed' || (isResumed && hasBegun)) return true;
   return meetsProfile === true && (replayCompletes === 'always' || (replayCompletes === 'once-begun' && hasBegun));
 }
