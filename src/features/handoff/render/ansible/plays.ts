@@ -85,8 +85,7 @@ const REVOCATIONS = `- name: Keep the list of revoked certificates
     owner: root
     group: root
     mode: "0644"
-    # A host's list may have revocations that are newer than this export.
-    force: false
+    force: false # a host's list may be newer than this export
 
 `;
 
