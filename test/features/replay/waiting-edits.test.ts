@@ -121,7 +121,7 @@ it('issues no new certificate when it revokes a client whose line was deleted', 
 it('does not reconnect a program that was disconnected while the members refused logins', async () => {
   await run(`handoff k3s lab --hosts root@${ADDRESSES.pi4}:${PORTS.ssh} --no-check`);
   for (const name of MEMBERS) cluster.hosts[name].refusesLogins = true;
-  await run('handoff k3s lab --disconnect');
+  await cluster.expectRun('handoff k3s lab --disconnect --yes --json', 4, '"revocation-unfinished"');
   for (const name of MEMBERS) cluster.hosts[name].refusesLogins = false;
   cluster.hosts.pi4.connections = 0;
   expect((await run('snapshot schedule lab')).findings).not.toContain('settings-differ');
@@ -157,7 +157,8 @@ variant('gives no new key to a program’s host that was removed from the profil
   await run(`handoff k3s lab --hosts pi1,root@${ADDRESSES.pi4}:${PORTS.ssh} --no-check`);
   await set({ 'consumers.1.hosts': [] });
   cluster.hosts.pi4.connections = 0;
-  await run('certs renew lab --all');
+  // A renewal writes no revocation list.
+  await cluster.expectRun('certs renew lab --all --yes --json', 4, '"revocation-unfinished"');
   expect(cluster.hosts.pi4.connections).toBe(0);
 });
 
