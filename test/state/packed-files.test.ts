@@ -153,6 +153,16 @@ describe('a packed cluster', () => {
   });
 
   it.each([
+    ['replay', 'replay mine', ['etcd-wizard replay homelab']],
+    ['revocation', 'certs revoke mine app', ['etcd-wizard replay homelab']],
+    ['renewal', 'certs renew mine --all', []],
+  ])('takes an unfinished %s along as a replay, if it matters elsewhere', (kind, command, commands) => {
+    const operation = { kind, command: `etcd-wizard ${command}`, begunAt: 1, members: [], decided: {} };
+    const operations = parse(select({ 'operations.json': toBytes([operation]) }), 'operations.json');
+    expect(operations).toMatchObject(commands.map((each) => ({ command: each })));
+  });
+
+  it.each([
     'reboot',
     'etcd-wizard member add a pi4; reboot',
     'etcd-wizard member add a pi4 $(reboot)',
