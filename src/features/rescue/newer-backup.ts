@@ -4,7 +4,7 @@
  * Guard: a rescue takes the newest data. Every rescue passes here, through salvage.ts.
  */
 
-import { asWizardError, type WizardError } from '../../base/errors.ts';
+import { asWizardError, WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { hasKnownMember } from '../../etcd/member-id.ts';
 import type { SnapshotContent } from '../../etcd/snapshot-file.ts';
@@ -27,7 +27,7 @@ export interface BackupSearch {
   findings: Findings;
 }
 
-/** @throws WizardError `interrupted` */
+/** @throws WizardError `interrupted`, or `no-terminal` for a newer kit without its passphrase */
 export async function findNewerBackup(
   rescue: Rescue,
   transports: ReadonlyMap<string, Transport>,
@@ -70,6 +70,8 @@ export async function findNewerBackup(
     } catch (thrown) {
       const error = asWizardError(thrown);
       if (error.code === 'interrupted') throw error;
+      // A recovery kit lacks only its passphrase, which is no reason to give up its newer data.
+      if (error.code === 'no-terminal' && backup.path !== undefined) throw askForPassphrase(backup.path, error);
       rejectedBackups.push({ backup, why: formatError(error) });
     } finally {
       if (file !== best.file) await releaseData(file);
@@ -86,6 +88,12 @@ export async function findNewerBackup(
     ],
   };
 }
+
+const askForPassphrase = (kit: string, cause: WizardError): WizardError =>
+  new WizardError('no-terminal', t`The recovery kit ${kit} may have newer data, and needs its passphrase.`, {
+    next: [t`Try again and enter it, or pass it with --passphrase-file FILE.`, t`To do without it, move the kit away.`],
+    cause,
+  });
 
 /**
  * Whether no restore lies between the backup and the survivor's data. Only then can their revisions be compared.

@@ -7,12 +7,12 @@ const cluster = new Disaster();
 const env = { ETCD_WIZARD_PASSPHRASE: 'correct horse battery' };
 const SECRET = 'the stored secret';
 
-it('takes the kit if it has the passphrase, names it otherwise, and keeps no decrypted copy', async () => {
+it('takes the kit if it has the passphrase, stops otherwise, and keeps no decrypted copy', async () => {
   cluster.etcd.keys.set('app/password', SECRET);
   await cluster.expectRun('snapshot save lab --to kit --with-state', 0, [], { env });
   await cluster.loseMajority();
   cluster.disks.set('pi1', { revision: 5 });
-  await cluster.expectRun(`${RESCUE} --dry-run --json`, 2, 'backup-unused');
+  await cluster.expectRun(RESCUE, 64, '--passphrase-file');
   expect(await cluster.expectRun(`${RESCUE} --json`, 0, '.tar.age', { env })).not.toContain('backup-unused');
   expect(findFilesWith(SECRET, [cluster.path])).toEqual([]);
 });
