@@ -232,6 +232,8 @@ export class CaFiles {
     if (oldCertificate) await writeAtomic(this.#path(join(former, certificate)), oldCertificate, 0o644);
     // If the new key already has the usual name, an earlier attempt has moved the old one.
     if (hasNextKey || hasNoNewKey) await moveIfExists(this.#path(key), this.#path(join(former, key)));
+    if (hasNextKey && pair?.from.chainPem !== undefined)
+      await dropIfExposed(this.#path(join(former, key)), nextKeyPath);
     if (hasNextKey) await rename(nextKeyPath, this.#path(key));
     if (pair?.to.chainPem === undefined) await rm(this.path(anchor, 'chain'), { force: true });
     else await writeAtomic(this.path(anchor, 'chain'), pair.to.chainPem, 0o644);
@@ -242,6 +244,16 @@ export class CaFiles {
   #path(name: string): string {
     return join(this.#folder, name);
   }
+}
+
+/**
+ * A replaced intermediate CA can still sign in its parent's name, and its parent can issue another at any time. So its key
+ * is not kept without the passphrase that its successor has.
+ */
+async function dropIfExposed(oldKeyPath: string, newKeyPath: string): Promise<void> {
+  const { isEncryptedKey } = await import('../pki/private-key.ts');
+  const [oldKey = '', newKey = ''] = await Promise.all([oldKeyPath, newKeyPath].map((path) => readIfExists(path)));
+  if (isEncryptedKey(newKey) && !isEncryptedKey(oldKey)) await rm(oldKeyPath, { force: true });
 }
 
 /** Old CAs and their keys are kept in this folder, with a subfolder for each rotation. */

@@ -127,6 +127,19 @@ describe('a change of the CA', () => {
   });
 
   it.each([
+    ['above', false],
+    [undefined, true],
+  ])('to an encrypted key, with the parent %s, keeps the unencrypted one: %s', async (chainPem, isKept) => {
+    const rotation = rotate('removal');
+    const { from, to } = rotation.cas.client ?? expect.fail();
+    const cas = { client: { from: { ...from, chainPem }, to } };
+    await state.saveCa('client', OLD);
+    await state.cas.saveRotation({ ...rotation, cas }, { client: '-----BEGIN ENCRYPTED PRIVATE KEY-----' });
+    await state.concludePhase();
+    expect(list().includes(`600 ${FORMER}/ca-key.pem`)).toBe(isKept);
+  });
+
+  it.each([
     [`${FORMER}/ca.pem`, 1],
     ['ca-chain.pem', 5],
   ])('stays recorded if %s cannot be written at its end', async (name, step) => {

@@ -1,5 +1,5 @@
 /** How the key of an intermediate CA is protected, on a fake cluster. */
-import { readFile, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { listSecrets } from '../../../src/features/certs/theft/secrets.ts';
@@ -74,4 +74,24 @@ it.each([
       .join()
       .includes(WARNING),
   ).toBe(isListed);
+});
+
+it('says how to give an installed timer the passphrase that a rotation brings', async () => {
+  await createRoot();
+  await cluster.expectRun(`${REPLAY} --yes`, 0, []);
+  const bin = join(cluster.path, 'bin');
+  const table = join(cluster.path, 'table');
+  await mkdir(bin, { recursive: true });
+  await writeFile(table, '');
+  await writeFile(join(bin, 'systemctl'), '#!/bin/sh\nexit 1\n', { mode: 0o755 });
+  await writeFile(join(bin, 'crontab'), `#!/bin/sh\nif [ "$1" = -l ]; then cat ${table}; else cat >${table}; fi\n`, {
+    mode: 0o755,
+  });
+  const PATH = `${bin}:${process.env.PATH}`;
+  await cluster.expectRun('certs renew lab --timer --yes', 0, [], { env: { PATH } });
+  await writeFile(existing.keyFile, encryptKey(await readFile(existing.keyFile, 'utf8'), PARENT));
+  const step = 'certs renew lab --timer --ca-passphrase-file';
+  await cluster.expectRun('certs rotate-ca lab --all-phases --yes', 0, step, { env: { ...env, PATH } });
+  await writeFile(join(cluster.path, 'passphrase'), PARENT, { mode: 0o600 });
+  await cluster.expectRun(`${step} passphrase --yes`, 0, [], { env: { PATH } });
 });

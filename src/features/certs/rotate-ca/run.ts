@@ -3,10 +3,11 @@
  * applies one phase, unless the user continues with the next.
  */
 
+import { basename } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { getErrorCode } from '../../../base/errors.ts';
 import { t } from '../../../base/language.ts';
-import { quote } from '../../../base/quote.ts';
+import { quote, quoteAll } from '../../../base/quote.ts';
 import { createSkippedPassphraseError } from '../../../base/secrets/skipped-passphrase.ts';
 import type { Operation } from '../../../engine/options.ts';
 import type { CommandIo } from '../../../frontends/io.ts';
@@ -25,6 +26,8 @@ import type { ConvergeRequest } from '../../../runner/converge.ts';
 import { createOwnFileError } from '../../../runner/profile-edit.ts';
 import type { Converge, OperationRequest } from '../../../runner/run.ts';
 import { ClusterState } from '../../../state/cluster.ts';
+import { readIfExists } from '../../../state/files.ts';
+import { findInstalledTimer } from '../auto-renewal/installed.ts';
 import { listRemainingAccess, STILL_IN, warnOfWaiting, withSelfSigned } from '../theft/access.ts';
 import { formatCommands, type RotateFlags } from './command-line.ts';
 import { createPhase, getNextStep, type RotationStep } from './phases.ts';
@@ -101,6 +104,7 @@ export async function rotate(
         '',
         t`The new intermediate CA’s key gets the passphrase that you passed. Use that one for renewals from now on.`,
       );
+    if (rotation.phase === 'removal') steps.push(...(await listTimerSteps(io, name, openState(io, request.profile))));
     const undone = isStolen && !options.isThiefOut && !rotation.isThiefOut ? ['thief-has-access'] : undefined;
     lastResult = { outcome, skipped, undone, summary: [...summary, ...steps, ...remainingAccess, ...advice] };
     // The next phase would lock these clients out, so the user deals with them first, unless --all-phases is given.
@@ -118,7 +122,22 @@ function wasExternalCa({ rotation }: RotationStep): boolean {
   return oldCa.keyFile === undefined || oldCa.chainPem !== undefined;
 }
 
-async function hasEncryptedKey({ keys = {} }: RotationStep): Promise<boolean> {
+/** A renewal timer that was set up for an unencrypted key cannot open the new one. */
+async function listTimerSteps(io: CommandIo, name: string, state: ClusterState): Promise<string[]> {
+  const keyPath = await state.cas.keyPath('client');
+  const keys = { client: (keyPath && (await readIfExists(keyPath))) || '' };
+  if (!(await hasEncryptedKey({ keys }))) return [];
+  const { flags } = (await findInstalledTimer(io, basename(state.folder))) ?? {};
+  if (flags === undefined || flags.includes('--ca-passphrase-file')) return [];
+  const fileFlags = flags.flatMap((flag, index) => (flag.endsWith('file') ? [flag, flags[index + 1] ?? ''] : []));
+  return [
+    '',
+    t`The renewal timer needs the new key’s passphrase, in a file that only you can read:`,
+    `  ${quoteAll(['etcd-wizard', 'certs', 'renew', name, '--timer', ...fileFlags])} --ca-passphrase-file FILE`,
+  ];
+}
+
+async function hasEncryptedKey({ keys = {} }: Pick<RotationStep, 'keys'>): Promise<boolean> {
   const { isEncryptedKey } = await import('../../../pki/private-key.ts');
   return Object.values(keys).some(isEncryptedKey);
 }
