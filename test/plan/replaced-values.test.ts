@@ -34,6 +34,7 @@ it.each([
   ['an edited list that has it', [names('a'), names('a', 'b')], names('b', 'c'), []],
   ['no newer client', [{}, app('/a/')], {}, ['certificates.clients.app']],
   ['a client without its newer limit', [{}, app(), app('/a/')], app(), ['certificates.clients.app.access']],
+  ['a newer client without its limit', [{}, app('/a/')], app(), ['certificates.clients.app.access']],
   ['another limit for a newer client', [{}, app('/a/')], app('/b/'), []],
   ['a client that was limited and then removed', [app(), app('/a/'), {}], app(), ['certificates.clients.app']],
   ['no client that was only limited', [app(), app('/a/')], {}, []],

@@ -44,8 +44,8 @@ export function listUndoingChanges(
 function bringsBack(change: Difference, { path, value }: ReplacedValue): boolean {
   if (path.some((key, index) => change.path[index] !== key)) return false;
   const innerPath = change.path.slice(path.length);
-  // The section did not exist then, so a file that has it is newer.
-  if (innerPath.length > 0 && !isObject(value)) return false;
+  // The section did not exist then. A file that has it is newer, unless it lacks a part, such as a client's limit.
+  if (innerPath.length > 0 && !isObject(value)) return change.to === undefined;
   const oldValue = innerPath.reduce(getOwn, value);
   const restoresSection = isObject(oldValue) && isObject(change.to);
   return (
