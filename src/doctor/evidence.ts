@@ -197,6 +197,8 @@ export interface MemberEvidence extends WithoutService {
   files: Partial<Record<FileRole, FileEvidence>>;
   /** The pairs that a stopped member has generated with auto-tls. */
   autoTlsFiles?: Partial<Record<FileRole, FileEvidence>>;
+  /** The folder or file that keeps etcd's user from reading the start check. */
+  startCheckDenied?: string;
   /** What the steps of a manual fix can use. Gathered only for a cluster without a profile. */
   resources?: {
     /** Other certificates and keys in and below the folders of `files`. Among them, `namesakes` are named like a missing one. */

@@ -65,14 +65,18 @@ describe.each([
     expect(await listModes()).toBe(wantedModes);
   });
 
-  it('repairs all members while they run, without a restart', async () => {
-    const listProcesses = () => Promise.all(lab.hosts.map((host) => host.sh('pidof etcd')));
-    const before = await listProcesses();
-    for (const host of lab.hosts) await host.sh('chmod -R go-rwx /etc/etcd');
-    await run(FIX);
-    await expectHealthy(lab, 'homelab');
-    expect(await listProcesses()).toEqual(before);
-  });
+  it.each(['/etc/etcd', '/etc/etcd-wizard'])(
+    'repairs %s on all members while they run, without a restart',
+    async (folder) => {
+      const listProcesses = () => Promise.all(lab.hosts.map((host) => host.sh('pidof etcd')));
+      const before = await listProcesses();
+      for (const host of lab.hosts) await host.sh(`chmod -R go-rwx ${folder}`);
+      await run(FIX);
+      for (const host of lab.hosts) await host.sh("su -s /bin/sh etcd -c 'test -r /etc/etcd-wizard/start-check.sh'");
+      await expectHealthy(lab, 'homelab');
+      expect(await listProcesses()).toEqual(before);
+    },
+  );
 
   it('closes what chmod -R 777 has opened', async () => {
     const folders = '/etc/etcd /etc/etcd-wizard /var/lib/etcd-data /var/lib/etcd-wizard /usr/local/lib/etcd-wizard';

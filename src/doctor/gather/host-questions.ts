@@ -8,6 +8,7 @@ import { posix } from 'node:path';
 import { unique, uniqueBy } from '../../base/unique.ts';
 import { type EtcdInstance, type FileLocation, getSetting, isConflicting } from '../../hosts/discovery/instances.ts';
 import type { Discovery, EtcdService } from '../../hosts/discovery/types.ts';
+import { START_CHECK_FILE } from '../../runtimes/start-check/index.ts';
 import { FILE_FLAGS } from '../files/flags.ts';
 import type { FileRole } from '../files/types.ts';
 
@@ -101,6 +102,9 @@ function listFileQuestions(etcd: EtcdInstance): HostQuestion[] {
   );
   const folders = ['data-dir', 'wal-dir'].flatMap((flag) => locateSetting(etcd, flag) ?? []);
   const questions = [...files, ...folders.map((place) => toQuestion('data', place))];
+  // The wizard's service runs its start check as etcd's user.
+  if (!etcd.container && /^etcd(?:\.service)?$/.test(etcd.manager?.name ?? ''))
+    questions.push(['public', START_CHECK_FILE]);
   const dataDir = locateSetting(etcd, 'data-dir');
   // For a stopped member without a service, only its data shows the account and version that it ran with.
   if (dataDir && !etcd.process && !etcd.manager) questions.push(['writer', dataDir.path]);

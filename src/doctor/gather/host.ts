@@ -151,7 +151,7 @@ function describeMissingEtcd(instances: readonly EtcdInstance[], { kubelet }: Di
 function describeFailure(thrown: unknown): string {
   const error = asWizardError(thrown);
   if (error.code === 'interrupted') throw error;
-  return [error.message, error.why].filter(Boolean).join(': ');
+  return error.why ? `${error.message.replace(/\.$/, '')}: ${error.why}` : error.message;
 }
 
 interface Instance {

@@ -3,6 +3,7 @@
 import { posix } from 'node:path';
 import { t } from '../../base/language.ts';
 import type { EtcdInstance } from '../../hosts/discovery/instances.ts';
+import { START_CHECK_FILE } from '../../runtimes/start-check/index.ts';
 import type { MemberEvidence } from '../evidence.ts';
 import { buildDataDir, buildKeyFile, buildPublicFile, type FileReport } from './host-files.ts';
 import { listAutoTlsFiles, listFiles, locateSetting, type MemberFile } from './host-questions.ts';
@@ -12,14 +13,16 @@ export function buildMemberFiles(
   etcd: EtcdInstance,
   report: FileReport,
   addGap: (what: string) => void,
-): Pick<MemberEvidence, 'files' | 'autoTlsFiles' | 'dataDir'> {
+): Pick<MemberEvidence, 'files' | 'autoTlsFiles' | 'startCheckDenied' | 'dataDir'> {
   // `inside` is the path in a container, and `from` is set if a mount provides it.
   const toEntry = ({ role, place: { path, inside, from }, secret }: MemberFile) => {
     const file = (secret ? buildKeyFile : buildPublicFile)(report, path);
     return [role, inside === undefined ? file : { ...file, inside: { path: inside, mounted: from !== undefined } }];
   };
   const autoTlsEntries = listAutoTlsFiles(etcd).map(toEntry);
+  const { exists, denied } = buildPublicFile(report, START_CHECK_FILE);
   const files = {
+    ...(exists && denied !== undefined && { startCheckDenied: denied }),
     files: Object.fromEntries(listFiles(etcd).map(toEntry)),
     ...(autoTlsEntries.length > 0 && { autoTlsFiles: Object.fromEntries(autoTlsEntries) }),
   };

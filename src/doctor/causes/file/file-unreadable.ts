@@ -1,5 +1,6 @@
 /** Cause: the user that etcd runs as may not read a certificate, key or configuration file. */
 
+import { posix } from 'node:path';
 import { t } from '../../../base/language.ts';
 import { START_CHECK_FILE } from '../../../runtimes/start-check/index.ts';
 import { etcdRunsAfterFatalError, fileIsReadable } from '../../checks/contradictions.ts';
@@ -29,6 +30,20 @@ const detectUnreadableConfig: Check = ({ lines }) =>
     };
   });
 
+/** A running member does not notice this until its next start. */
+const detectUnreadableStartCheck: Check = ({ members }) =>
+  members.flatMap(({ name, startCheckDenied }): Observation | [] => {
+    if (startCheckDenied === undefined) return [];
+    return {
+      hosts: [name],
+      certainty: 'proved',
+      title: t`etcd cannot start again, because it may not read its start check`,
+      text: `${name}: ${START_CHECK_FILE} ${t`cannot be read by the service user: ${startCheckDenied}`}.`,
+      instructions: t`Let the user that etcd runs as read the file and traverse every parent directory. The file contains no keys, so mode 0644 is fine.`,
+      commands: [`sudo chmod 0755 ${posix.dirname(START_CHECK_FILE)} && sudo chmod 0644 ${START_CHECK_FILE}`],
+    };
+  });
+
 export const fileUnreadable: Cause = {
   id: 'file-unreadable',
   family: 'file',
@@ -54,7 +69,7 @@ export const fileUnreadable: Cause = {
         /(?:could not load PEM client certificate|unable to set private key|error setting certificate|PermissionError).{0,200}Permission denied/i,
     },
   ],
-  checks: [checkFiles, detectUnreadableConfig],
+  checks: [checkFiles, detectUnreadableConfig, detectUnreadableStartCheck],
   ruledOutByLaterOutput: [fileIsReadable, etcdRunsAfterFatalError],
   rankAfterEvent: { 'certificates-changed': 6 },
   leadsTo: DOWNTIME_EFFECTS,
