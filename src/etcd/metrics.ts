@@ -32,3 +32,7 @@ export const listOpenMetrics = ({ hosts, etcd }: Profile): OpenMetrics[] =>
     const port = getPort(url);
     return [{ name, scheme: url.protocol === 'https:' ? 'https' : 'http', target: `${host}:${port}`, port }];
   });
+
+/** All members serve their metrics to everyone who reaches them: no certificate is needed. */
+export const hasPlainMetrics = (profile: Profile): boolean =>
+  listOpenMetrics(profile).filter(({ scheme }) => scheme === 'http').length === profile.hosts.length;

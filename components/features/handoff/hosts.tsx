@@ -126,7 +126,10 @@ function HostChoice(props: ClientHostsProps & { profile: Profile }): ReactNode {
     );
   if (field === 'endpoint') return <EndpointField {...props} {...fieldProps} operation={connect} />;
   const nameCells = Math.max(...hosts.map(width)) + 3;
-  const about = t`Installs a client’s certificate and settings on its hosts, and keeps them up to date. Nothing changes until you review the plan.`;
+  const about =
+    program === 'prometheus'
+      ? t`Lets Prometheus read the members’ metrics, and keeps its targets up to date. Nothing changes until you review the plan.`
+      : t`Installs a client’s certificate and settings on its hosts, and keeps them up to date. Nothing changes until you review the plan.`;
   return (
     <Frame
       title={title}

@@ -3,7 +3,7 @@
 import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
 import { formatOwnCommand } from '../../base/retry.ts';
-import { isOpenMetricsUrl } from '../../etcd/metrics.ts';
+import { hasPlainMetrics, isOpenMetricsUrl } from '../../etcd/metrics.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { getOwnClient, listConnected } from '../../profile/consumers.ts';
 import { ownFields } from '../../profile/owned-fields.ts';
@@ -12,7 +12,7 @@ import type { LoadedProfile } from '../../profile/store.ts';
 import { createOwnFileError, parseChangedProfile } from '../../runner/profile-edit.ts';
 import type { OperationRequest } from '../../runner/run.ts';
 import { ClusterState } from '../../state/cluster.ts';
-import { hasPlainMetrics, listJobSteps } from './render/prometheus.ts';
+import { listJobSteps } from './render/prometheus.ts';
 
 export const METRICS_FIELDS = ['etcd.metricsUrl', 'hosts.*.metricsUrl'];
 

@@ -10,6 +10,7 @@ import { t } from '../../base/language.ts';
 import { nameProgram } from '../../base/program-name.ts';
 import { quote } from '../../base/quote.ts';
 import { listMembers } from '../../etcd/members.ts';
+import { hasPlainMetrics } from '../../etcd/metrics.ts';
 import { compareVersions } from '../../etcd/versions.ts';
 import { formatJsonLine } from '../../frontends/headless.ts';
 import type { CommandIo } from '../../frontends/io.ts';
@@ -43,7 +44,7 @@ import { renderK3s } from './render/k3s.ts';
 import { renderKubeadm } from './render/kubeadm.ts';
 import { assertPatroniCanConnect, renderPatroni } from './render/patroni.ts';
 import { getInstallPlace } from './render/places.ts';
-import { hasPlainMetrics, renderPrometheus } from './render/prometheus.ts';
+import { renderPrometheus } from './render/prometheus.ts';
 
 const RENDER = {
   etcdctl: renderEtcdctl,
@@ -244,13 +245,22 @@ async function renderHandoff(
     hasKubernetesData: kind === 'kubeadm' && checked?.answered ? await hasKubernetesData({ listKeys }) : undefined,
   });
   if (needsNoCertificate) {
-    const notes = [...rendered.notes, ...(await listNeedlessCertificateSteps(profile, state))];
+    const notes = [...rendered.notes, ...(await listNeedlessCertificateSteps(profile, profileArg, state))];
     return { ...rendered, notes, checked, checkNotes: checked && formatMetricsCheck(t`here`, checked) };
   }
   return { ...rendered, bundle, checked, checkNotes: check ? formatCheck(bundle, profileArg, checked) : [] };
 }
 
-async function listNeedlessCertificateSteps({ name }: Profile, state: ClusterState): Promise<string[]> {
+async function listNeedlessCertificateSteps(
+  { name, certificates }: Profile,
+  profileArg: string,
+  state: ClusterState,
+): Promise<string[]> {
+  if (certificates.clients.some(({ commonName }) => commonName === 'prometheus'))
+    return [
+      t`Once Prometheus uses this job, revoke its certificate, which still grants access to the data:`,
+      `  etcd-wizard certs revoke ${profileArg} prometheus`,
+    ];
   const copies = await state.installedClients.read();
   if (!copies.some(({ kind, certificate }) => kind === 'prometheus' && certificate)) return [];
   return [

@@ -1,6 +1,7 @@
 /** Finds the "holders" that a run takes out of the profile: clients, members, and the hosts of client programs. Pure. */
 
 import { unique } from '../../base/unique.ts';
+import { hasPlainMetrics } from '../../etcd/metrics.ts';
 import { type ClientHost, listConnected, listConsumerHosts } from '../../profile/consumers.ts';
 import type { Profile } from '../../profile/schema.ts';
 import { isRestore } from '../allowed.ts';
@@ -59,6 +60,8 @@ function listExposedClients({ input }: ClusterView, { before, after }: Transitio
   return unique([...ofPrograms, ...ofInstalls]);
 }
 
-/** The connected programs that have hosts, with their clients. */
+/** The connected programs that have hosts and need a certificate, with their clients. */
 export const listRunningPrograms = (profile: Profile) =>
-  listConnected(profile).filter(({ kind }) => listConsumerHosts(profile, kind).length > 0);
+  listConnected(profile).filter(
+    ({ kind }) => listConsumerHosts(profile, kind).length > 0 && !(kind === 'prometheus' && hasPlainMetrics(profile)),
+  );

@@ -9,6 +9,7 @@ import { FakeCluster } from '../../support/fake-cluster.ts';
 
 const cluster = new FakeCluster('built');
 const { pi1 } = cluster.hosts;
+const CLIENT = ', { commonName: prometheus }';
 const isOpen = () => pi1.files.get('/etc/etcd/etcd.conf')?.text.includes('http://0.0.0.0:2381');
 const hasKey = () => pi1.files.has('/etc/prometheus/etcd-lab/client-key.pem');
 
@@ -54,3 +55,18 @@ it('keeps the port closed if the user names a client', async () => {
   await cluster.expectRun('handoff prometheus lab --hosts pi1 --no-check --yes', 0, []);
   expect([isOpen(), hasKey()]).toEqual([false, true]);
 });
+
+it.each(['certs revoke lab prometheus', 'handoff prometheus lab --disconnect', 'replay lab'])(
+  'ends the access of a Prometheus that has moved to the port with %s',
+  async (command) => {
+    await cluster.edit(/^snapshots:/m, `certificates: { clients: [{ commonName: root }${CLIENT}] }\nsnapshots:`);
+    await cluster.expectRun('handoff prometheus lab --hosts pi1 --no-check --yes', 0, []);
+    expect(hasKey()).toBe(true);
+    await cluster.edit(/^etcd:/m, 'etcd:\n  metricsUrl: http://0.0.0.0:2381');
+    await cluster.expectRun('replay lab --yes', 0, []);
+    await cluster.expectRun('handoff prometheus lab --no-check', 0, 'certs revoke lab prometheus');
+    if (command === 'replay lab') await cluster.edit(new RegExp(CLIENT), '');
+    await cluster.expectRun(`${command} --yes`, 0, []);
+    expect((await cluster.state.read()).resolved?.revoked).toMatchObject([{ client: 'prometheus' }]);
+  },
+);

@@ -5,6 +5,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { quoteAll } from '../../../base/quote.ts';
 import { listMembers } from '../../../etcd/members.ts';
+import { hasPlainMetrics } from '../../../etcd/metrics.ts';
 import { inspectCertificates } from '../../../pki/certificate.ts';
 import type { ControllerState } from '../../../plan/controller-state.ts';
 import { type ClientHost, type ClientKind, listConnected, listConsumerHosts } from '../../../profile/consumers.ts';
@@ -15,7 +16,6 @@ import { getLayout } from '../../../runtimes/index.ts';
 import type { IssuedClient } from '../../../state/client-log.ts';
 import type { ClusterState } from '../../../state/cluster.ts';
 import { type InstalledClient, isSamePlace } from '../../../state/installed-clients.ts';
-import { hasPlainMetrics } from '../render/prometheus.ts';
 
 export interface Copy {
   kind: ClientKind;

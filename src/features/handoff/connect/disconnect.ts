@@ -80,7 +80,10 @@ export async function disconnect(
     const hostRecords = records.filter((record) => record.host === host.name);
     // The disconnector skips copies that are not connected, so all of these are marked as connected.
     const copy = { kind, host, isConnected: true, isHostsOwn: false, isRevoked: false };
-    const usedClient = needsCertificate(profile, kind, host) ? client : undefined;
+    // A Prometheus that has moved to the metrics port still has the files of its client.
+    const keepsFormerFiles =
+      kind === 'prometheus' && profile.certificates.clients.some(({ commonName }) => commonName === client);
+    const usedClient = needsCertificate(profile, kind, host) || keepsFormerFiles ? client : undefined;
     return (hostRecords.length > 0 ? hostRecords : [undefined]).map((record) => ({
       ...copy,
       client: usedClient,

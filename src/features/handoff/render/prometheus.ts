@@ -117,6 +117,3 @@ function findTargets(profile: Profile) {
     groups: targets.map(({ name, target }) => ({ targets: [target], labels: { instance: name } })),
   };
 }
-
-/** All members serve their metrics to everyone who reaches them: no certificate is needed. */
-export const hasPlainMetrics = (profile: Profile): boolean => findTargets(profile).scheme === 'http';
