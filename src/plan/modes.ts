@@ -93,7 +93,7 @@ function listFileRules({ kind, revocations, conf }: Layout): Rules {
   if (kind === 'embedded') return [];
   return [
     [revocations, exactly(conf.mode)],
-    [RECORD_FILE, atMost(0o600)],
+    [RECORD_FILE, atMost(0o644)],
     [getChecksumFile(CURRENT), atMost(0o644)],
     ...PROGRAMS.map((program): Rules[number] => [getLinkTarget(program), exactly(0o755)]),
   ];

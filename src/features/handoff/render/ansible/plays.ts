@@ -1,7 +1,4 @@
-/**
- * The files of `handoff ansible` that are the same for every cluster: Ansible's configuration, the playbooks and the role's
- * tasks.
- */
+/** The files of `handoff ansible` that are the same for every cluster: the configuration, playbooks and tasks. */
 
 import { posix } from 'node:path';
 import { START_CHECK_FILE } from '../../../../runtimes/start-check/index.ts';
