@@ -259,7 +259,7 @@ async function listNeedlessCertificateSteps(
   if (certificates.clients.some(({ commonName }) => commonName === 'prometheus'))
     return [
       t`Once Prometheus uses this job, revoke its certificate, which still grants access to the data:`,
-      `  etcd-wizard certs revoke ${profileArg} prometheus`,
+      `  etcd-wizard certs revoke ${profileArg} prometheus --remove`,
     ];
   const copies = await state.installedClients.read();
   if (!copies.some(({ kind, certificate }) => kind === 'prometheus' && certificate)) return [];

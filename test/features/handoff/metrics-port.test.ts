@@ -56,7 +56,7 @@ it('keeps the port closed if the user names a client', async () => {
   expect([isOpen(), hasKey()]).toEqual([false, true]);
 });
 
-it.each(['certs revoke lab prometheus', 'handoff prometheus lab --disconnect', 'replay lab'])(
+it.each(['certs revoke lab prometheus --remove', 'handoff prometheus lab --disconnect', 'replay lab'])(
   'ends the access of a Prometheus that has moved to the port with %s',
   async (command) => {
     await cluster.edit(/^snapshots:/m, `certificates: { clients: [{ commonName: root }${CLIENT}] }\nsnapshots:`);
@@ -64,9 +64,11 @@ it.each(['certs revoke lab prometheus', 'handoff prometheus lab --disconnect', '
     expect(hasKey()).toBe(true);
     await cluster.edit(/^etcd:/m, 'etcd:\n  metricsUrl: http://0.0.0.0:2381');
     await cluster.expectRun('replay lab --yes', 0, []);
-    await cluster.expectRun('handoff prometheus lab --no-check', 0, 'certs revoke lab prometheus');
+    await cluster.expectRun('handoff prometheus lab --no-check', 0, 'certs revoke lab prometheus --remove');
     if (command === 'replay lab') await cluster.edit(new RegExp(CLIENT), '');
     await cluster.expectRun(`${command} --yes`, 0, []);
     expect((await cluster.state.read()).resolved?.revoked).toMatchObject([{ client: 'prometheus' }]);
+    if (command !== 'handoff prometheus lab --disconnect')
+      expect(await cluster.show('handoff prometheus lab --no-check')).not.toContain('certs revoke');
   },
 );
