@@ -108,7 +108,7 @@ async function planAndRun(givenOptions: ConvergeOptions, connections: Connection
     if (edits.length > 0) return { outcome: 'needs-edits', edits };
     // The phases start with the plan that was just made, instead of reading the hosts again.
     const unusedPlans = [firstPlan];
-    const planNow: PlanNow = async (locks) => unusedPlans.pop() ?? planner(locks);
+    const planNow: PlanNow = async (...args) => unusedPlans.pop() ?? planner(...args);
     const members = pickMembers(options.profile, transports);
     const result = await runPhases({ options, transports, members, source: caSource, planNow, stamp });
     if (result.outcome === 'waiting') return result;

@@ -103,12 +103,17 @@ function withoutSkipped(run: Run, { skipped }: Plan): Run {
 }
 
 /** Plans for the members, compares their data with an earlier restart, and adds the updates of the clients' files. */
-async function makePlan({ options, planNow, members }: Run, locks?: readonly HeldLock[]): Promise<Plan> {
-  const comparedPlan = await withEarlierRestart(options, members, await planNow(locks));
+async function makePlan(run: Run, locks?: readonly HeldLock[], outdatedClientHosts?: string[]): Promise<Plan> {
+  const { options, planNow, members } = run;
+  const comparedPlan = await withEarlierRestart(options, members, await planNow(locks, outdatedClientHosts));
   const memberPlan = await options.state.acceptedWarnings.mark(comparedPlan);
   // `waiting`: for certificates from an external CA. `unfinished`: the plan has only preliminary steps.
   if (memberPlan.waiting || memberPlan.unfinished || isBlocked(memberPlan)) return memberPlan;
   const plan = (await options.clients?.extendPlan(options, memberPlan, members)) ?? memberPlan;
+  // A program that cannot get its new certificate now keeps the one that it shared with a host that leaves.
+  const missedHosts = plan.findings.flatMap(({ id, hosts }) => (id === 'client-outdated' ? hosts : []));
+  const revokesClient = plan.resolved.revoked?.some(({ hasLeft, client }) => hasLeft && client);
+  if (!outdatedClientHosts && missedHosts.length > 0 && revokesClient) return makePlan(run, undefined, missedHosts);
   if (plan.actions.length > 0 || isBlocked(plan)) return plan;
   // A changed setting that touches no file needs an action of its own, which writes the record. Only a replay adds one.
   // A plan that stays without actions changes no setting, so its list of changed settings (`changes`) is dropped.

@@ -30,8 +30,12 @@ import { isRevokedKeyOutdated } from './verify/revocation.ts';
 /**
  * Reads the hosts and plans. Given the locks that the run has taken since its last plan, it reuses that plan if it is
  * recent and no other run has held these locks in between.
+ * @param outdatedClientHosts hosts of client programs whose files this run cannot update
  */
-export type PlanNow = (locks?: readonly Pick<HeldLock, 'host' | 'lastRelease'>[]) => Promise<Plan>;
+export type PlanNow = (
+  locks?: readonly Pick<HeldLock, 'host' | 'lastRelease'>[],
+  outdatedClientHosts?: string[],
+) => Promise<Plan>;
 
 /** An older plan is not reused, since the hosts may have been changed manually. */
 const RECENT_MS = 10_000;
@@ -51,7 +55,7 @@ export async function createPlanner(
   const { inspectCertificates } = await import('../pki/certificate.ts');
   let facts: readonly HostFacts[] = [];
   let absentHosts = unconnectedHosts;
-  const computePlan = async () => {
+  const computePlan = async (outdatedClientHosts?: string[]) => {
     const controllerState = await readControllerState(options);
     const access = await readMemberAccess(profile, state);
     const clientPlaces = await state.readClientPlaces();
@@ -84,6 +88,7 @@ export async function createPlanner(
         clientPlaces,
         clientLog,
         installedClients,
+        outdatedClientHosts,
         now: options.now(),
         freshToken,
         takeOver,
@@ -112,7 +117,7 @@ export async function createPlanner(
     return withRevisionCheck(options, transports, reading.input.observed?.reading, planWithLosses);
   };
   let lastPlan: { at: number; plan: Plan } | undefined;
-  return async (locks) => {
+  return async (locks, outdatedClientHosts) => {
     // `lastRelease` identifies the last time that a host's lock was given back. If it is still the one in the facts, no
     // other run has held the lock since they were read.
     const hasNoRunIntervened = locks?.every(
@@ -121,7 +126,7 @@ export async function createPlanner(
     );
     const at = performance.now();
     if (lastPlan === undefined || !hasNoRunIntervened || at - lastPlan.at > RECENT_MS)
-      lastPlan = { at, plan: await computePlan() };
+      lastPlan = { at, plan: await computePlan(outdatedClientHosts) };
     return lastPlan.plan;
   };
 }

@@ -62,6 +62,8 @@ export interface PlanInput extends JobInput {
   observed?: ObservedCluster;
   /** The client ports of running members, where they are not the profile's. */
   formerPorts?: Record<string, number>;
+  /** Hosts of client programs whose files this run cannot update. */
+  outdatedClientHosts?: string[] | undefined;
   /** The results of testing TCP connections to the members' ports. */
   dials: DialFact[];
   /** Epoch milliseconds. */

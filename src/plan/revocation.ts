@@ -176,7 +176,26 @@ function listSerialsInUse(cluster: ClusterView): string[] {
   const sharedSerials = listRunningPrograms(cluster.input.profile)
     .flatMap(({ client }) => findUnreplacedSerial(cluster, client) ?? [])
     .filter((serial) => listRevoked(cluster).some((each) => each.serial === serial && each.hasLeft));
-  return [findUnreplacedSerial(cluster, findOwnClient(cluster)) ?? [], sharedSerials].flat();
+  return [
+    findUnreplacedSerial(cluster, findOwnClient(cluster)) ?? [],
+    sharedSerials,
+    listSerialsOnMissedHosts(cluster),
+  ].flat();
+}
+
+/** The shared certificates that a program's host still has. One that is on a CRL already stays there. */
+function listSerialsOnMissedHosts(cluster: ClusterView): string[] {
+  const { installedClients = [], outdatedClientHosts = [] } = cluster.input;
+  const copies = installedClients.filter(({ host, isGone }) => !isGone && outdatedClientHosts.includes(host));
+  const isListed = (serial: string) =>
+    cluster.hosts.some(({ facts, layout }) => readList(facts.files[layout.revocations])?.serials.includes(serial));
+  return listRevoked(cluster)
+    .filter(
+      ({ hasLeft, fingerprint }) =>
+        hasLeft && fingerprint && copies.some((each) => each.certificate?.fingerprint === fingerprint),
+    )
+    .map(({ serial }) => serial)
+    .filter((serial) => !isListed(serial));
 }
 
 /** Writes the CRL, unless the host already has one with the same serial numbers. */

@@ -44,9 +44,14 @@ function listLeavingMembers({ input }: ClusterView, { before, after }: Transitio
   return unique([...dropped, ...(leavingName === undefined ? [] : [leavingName])]);
 }
 
-function listExposedClients({ input }: ClusterView, { before, after }: Transition, members: string[]): string[] {
-  // A host is the same machine if it keeps its address, or if it is a member that moves to another one.
+function listExposedClients({ input, hosts }: ClusterView, { before, after }: Transition, members: string[]): string[] {
+  // The old disk has left, although its successor has the same address.
+  const isReinstalled = ({ name, address }: ClientHost) =>
+    members.includes(name) &&
+    hosts.some((view) => view.host.address === address && view.configuredCluster === undefined);
+  // Otherwise a host is the same machine if it keeps its address, or if it is a member that moves to another one.
   const hasLeft = (host: ClientHost, staying: readonly ClientHost[]) =>
+    isReinstalled(host) ||
     staying.every(({ name, address }) => address !== host.address && (name !== host.name || members.includes(name)));
   const ofPrograms = listConnected(before).flatMap(({ kind, client }) =>
     listConsumerHosts(before, kind).some((host) => hasLeft(host, listConsumerHosts(after, kind))) ? client : [],

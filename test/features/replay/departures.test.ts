@@ -91,6 +91,33 @@ it('replaces a program’s certificate on the host that stays before it revokes 
   await expectNothingToDo();
 });
 
+it('waits with that while the host that stays is off', async () => {
+  await run(`handoff k3s lab --no-check --hosts pi1,root@${ADDRESSES.pi4}:${PORTS.ssh}`);
+  const serial = readSerial('pi4', K3S);
+  cluster.hosts.pi4.refusesLogins = true;
+  await run('handoff k3s lab --disconnect pi1', 4, '"revocation-unfinished"');
+  await run('replay lab', 4);
+  expect(listRevoked('pi2')).toEqual([]);
+  expect(await cluster.show('health lab')).toContain('etcd-wizard replay lab');
+  cluster.hosts.pi4.refusesLogins = false;
+  await run('replay lab');
+  expect(listRevoked('pi2')).toEqual([serial]);
+  expect(readSerial('pi4', K3S)).not.toBe(serial);
+  await expectNothingToDo();
+});
+
+it('revokes a program’s certificate on the old disk of a reinstalled member, and only then', async () => {
+  await run('handoff k3s lab --no-check --hosts pi1,pi3');
+  const serial = readSerial('pi3', K3S);
+  await run('member replace lab pi3');
+  expect(listRevoked('pi1')).toEqual([]);
+  await cluster.lose('pi3');
+  await run('member replace lab pi3');
+  expect(listRevoked('pi1')).toContain(serial);
+  expect(readSerial('pi3', K3S)).toBe(readSerial('pi1', K3S));
+  expect(readSerial('pi1', K3S)).not.toBe(serial);
+});
+
 it('does not remove the client of a program that is still connected', async () => {
   await run('handoff k3s lab --no-check --hosts pi1');
   await cluster.edit(/^ *- (?:\{ )?commonName: k3s.*\n/m, '');
