@@ -32,7 +32,11 @@ export async function needsMetricsPort(
     listConnected(profile).some(({ kind }) => kind === 'prometheus') ||
     hosts.some(({ metricsUrl = etcd.metricsUrl }) => metricsUrl.startsWith('https:'));
   if (hasChosenCertificate) return false;
-  const { adopted = {} } = await new ClusterState(io.paths.state, profile.name).read();
+  const state = new ClusterState(io.paths.state, profile.name);
+  // A Prometheus that has its files keeps working until the user switches it.
+  const copies = await state.installedClients.read();
+  if (copies.some(({ kind, certificate, isGone }) => kind === 'prometheus' && certificate && !isGone)) return false;
+  const { adopted = {} } = await state.read();
   // kubeadm writes the manifests of an adopted control plane.
   return !Object.values(adopted).some(({ isControlPlane }) => isControlPlane);
 }

@@ -56,6 +56,7 @@ it('writes Prometheus’ targets, without a certificate where metrics need none'
     '/etc/prometheus/etcd-lab/client-key.pem 0640 root:prometheus',
     '/etc/prometheus/file_sd/etcd-lab.yml 0644 root:root',
   ]);
+  await cluster.expectRun('handoff prometheus ./lab.yaml --no-check', 0, 'scheme: https');
   // Only pi1 has metrics.
   for (const [name, status] of [['pi1', 200] as const, ['pi2', 404] as const]) {
     const server = createServer((_, response) => void response.writeHead(status).end('up 1\n'));
