@@ -207,8 +207,7 @@ const getOperationsSchema = (cluster: string) => {
   });
   // These leave no partial state that another computer needs to know about.
   const dropped = z.object({ kind: z.enum(['renewal', 'restart', 'drill', 'defrag', 'keys']) }).transform(() => []);
-  // `entry` comes last, because it throws for a command of another kind.
-  return z.array(z.union([dropped, replayed, entry])).transform((entries) => entries.flat());
+  return z.array(z.discriminatedUnion('kind', [entry, replayed, dropped])).transform((entries) => entries.flat());
 };
 
 const spec = z.object({

@@ -44,7 +44,9 @@ function comparable(value: unknown): unknown {
 }
 
 async function check(command: string, recorded: Pick<typeof recording, 'expected'> = recording): Promise<void> {
-  const { code, stdout, stderr } = await home.run([...command.split(' '), '--json']);
+  // The changelog's step for a Prometheus that keeps its certificate.
+  const upgradeStep = /^handoff prometheus (?!.*alerts)/.test(command) ? ['--client', 'root'] : [];
+  const { code, stdout, stderr } = await home.run([...command.split(' '), ...upgradeStep, '--json']);
   const answer = { code, document: comparable(JSON.parse(stdout)) };
   const expected = JSON.stringify(recorded.expected(command, answer));
   // These profiles state no lifetime, so the wizard's own CA has its default.

@@ -154,12 +154,14 @@ test('the app prints neither old errors nor completed advice on exit', async () 
       summary: [shell, '  etcd-wizard snapshot schedule homelab   back up'],
     })
     .mockResolvedValueOnce({ outcome: 'failed', summary: ['pi2 is off.'] })
-    .mockResolvedValueOnce({ outcome: 'healthy', summary: ['Backups are on.'] });
+    .mockResolvedValueOnce({ outcome: 'healthy', summary: ['Backups are on.'] })
+    .mockResolvedValueOnce({ outcome: 'healthy', summary: ['pi2 is back.'] });
   const screen = await openCluster({ services: { operate } });
   for (const [keys, result] of [
     [['a'], 'open a shell'],
     [['a'], 'pi2 is off.'],
     [['b', KEY.enter], 'Backups are on.'],
+    [['a'], 'pi2 is back.'],
   ] as const) {
     await screen.press(...keys);
     await screen.shows(result);
@@ -167,7 +169,7 @@ test('the app prints neither old errors nor completed advice on exit', async () 
     await screen.shows('leader pi2');
   }
   await screen.press(KEY.escape, 'q');
-  expect(screen.onExit.mock.calls[0]?.[0].messages).toEqual([shell, 'Backups are on.']);
+  expect(screen.onExit.mock.calls[0]?.[0].messages).toEqual([shell, 'Backups are on.', 'pi2 is back.']);
 });
 
 test('the arrow keys scroll the help instead of the screen behind it', async () => {

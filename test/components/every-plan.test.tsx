@@ -151,7 +151,7 @@ const CASES: Record<string, Case> = {
   drill: { prepare: start({ kind: 'drill' }) },
   defrag: { prepare: start({ kind: 'defrag' }, swell), losses: ['history-deleted'] },
   connect: { prepare: start({ kind: 'connect', program: 'k3s', hosts: 'pi1' }) },
-  'open-metrics': { prepare: start({ kind: 'open-metrics', showsJob: true }) },
+  'open-metrics': { prepare: start({ kind: 'open-metrics', showsJob: true }), fields: ['etcd.metricsUrl'] },
   disconnect: {
     prepare: start({ kind: 'disconnect', program: 'k3s' }, K3S),
     losses: ['client-removal', 'access-revoked'],

@@ -33,7 +33,7 @@ describe('a cluster without a finding', () => {
     ['serves', all(), 'works', 'ok', 'No problems found', 0],
     ['only completes handshakes', withoutRequests, 'unchecked', 'unknown', 'pi1, pi2', 0],
     ['has a member that was not asked', has({ sample: undefined }), 'unchecked', 'unknown', 'pi2 could not', 0],
-    ['has a host without a login', has({ sshError: 'authentication' }), 'unchecked', 'unknown', 'login to pi2', 0],
+    ['has a host without a login', has({ sshError: 'authentication' }), 'unchecked', 'unknown', 'login to pi2', 6],
     ['has a member that does not serve', hasPart('sample', { healthy: false }), 'fails', 'bad', 'pi2 fail', 5],
     ['is not there', withoutEtcd, 'unchecked', 'unknown', 'No etcd', 6],
     ['is on a host that could not be read', unread, 'unchecked', 'unknown', 'db1', 6],

@@ -81,7 +81,7 @@ describe('a revoked certificate', () => {
     const pair = await issue(0, daysAgo);
     const { serial } = inspectCertificate(pair.certPem ?? '');
     const revoked = Buffer.from(serial, 'hex');
-    const members = refuses.map((does) => ({ ca: cas[0].caPem, ...(does && { revoked }) }));
+    const members = refuses.map((does) => ({ ca: cas[0].caPem, ...(does && { readRevoked: () => revoked }) }));
     const state = {
       read: async () => ({ resolved: { revoked: [{ serial }] } }),
       clients: { read: async () => (isInUse ? pair : issue(0)), readRevoked: async () => pair, deleteRevoked() {} },

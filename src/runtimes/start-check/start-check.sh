@@ -56,13 +56,13 @@ ask_member() {
     case $answer in *'TransientFailure"'*) answer=$(list_members "$1" --command-timeout 1s --debug) ;; esac
     case $answer in
       *'handshake failed'* | *'tls: '* | *'while dialing'*) ;;
-      *'server preface'* | *'connection closed'* | *'reset by peer'* | *'broken pipe'* | *'transport is closing'*'TransientFailure"'*) echo "closed $1" ;;
+      *'server preface'* | *'connection closed'* | *'reset by peer'* | *'broken pipe'* | *'transport is closing'*'TransientFailure"'*) printf 'closed %s\n' "$1" ;;
     esac
     return
   fi
   id=$(printf '%s\n' "$answer" | sed -n 's/.*"cluster_id":\([1-9][0-9]*\).*/\1/p')
   case $answer in *"://$peer_address\""*) id= ;; esac
-  if [ -n "$id" ] && [ "$(printf '%016x' "$id")" != "$own_id" ]; then echo "later $1"; else echo "open $1"; fi
+  if [ -n "$id" ] && [ "$(printf '%016x' "$id")" != "$own_id" ]; then printf 'later %s\n' "$1"; else printf 'open %s\n' "$1"; fi
 }
 find_answer() { printf '%s\n' "$answers" | sed -n "s/^$1 //p" | head -n 1; }
 

@@ -117,7 +117,7 @@ export const ROWS: Record<string, Row> = {
   drill: { start: { kind: 'drill' }, stops },
   defrag: { start: { kind: 'defrag' } },
   connect: { start: 'handoff k3s lab --hosts pi1,pi2,pi3' },
-  'open-metrics': { start: { kind: 'open-metrics', showsJob: true } },
+  'open-metrics': { start: { kind: 'open-metrics', showsJob: true }, stops },
   disconnect: { start: { kind: 'disconnect', program: 'k3s' } },
   'handoff: a new client': { start: 'handoff program lab --client app' },
   uninstall: { start: { kind: 'uninstall' }, stops: 'a majority' },

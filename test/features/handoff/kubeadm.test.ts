@@ -55,7 +55,8 @@ describe('a new control plane host', () => {
     await connect(OTHER);
     addData();
     cluster.hosts.pi4.refusesLogins = true;
-    expectJoin(await connect(`${OTHER},pi2`), 'could not be inspected');
+    const command = `handoff kubeadm lab --no-check --hosts ${OTHER},pi2 --yes --accept-new-host-keys`;
+    expectJoin(await cluster.expectRun(command, 4, []), 'could not be inspected');
   });
 });
 

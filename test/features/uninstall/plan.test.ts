@@ -28,6 +28,7 @@ describe('uninstall', () => {
       'stop-member:pi1',
       '/var/lib/etcd/homelab',
       '/etc/etcd/ssl',
+      '/etc/etcd/revoked.crl',
       '/etc/systemd/system/etcd.service',
       '/etc/etcd-wizard/start-check.sh',
       'daemon-reload:pi1',
