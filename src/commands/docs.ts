@@ -103,7 +103,10 @@ const ENTRIES: Record<string, Entry> = {
   'profile import': { codes: '0', page: 'security.md#the-sender-of-a-profile' },
   'profile export': { codes: '0', page: 'files.md#packs' },
   'vault check': { codes: '0 OK, 1 a check failed', page: 'certificates.md#with-vault' },
-  'vault prepare': { codes: '0, 2 dry run with changes', page: 'certificates.md#with-vault' },
+  'vault prepare': {
+    codes: '0, 2 dry run with changes, 4 differing settings left',
+    page: 'certificates.md#with-vault',
+  },
   'member add': { codes: AS_REPLAY, page: 'members.md' },
   'member remove': { codes: AS_REPLAY, page: 'members.md' },
   'member replace': { codes: AS_REPLAY, page: 'members.md' },

@@ -24,7 +24,7 @@ import { openLogFile } from '../../frontends/log-file.ts';
 import { createInteraction } from '../../frontends/run.ts';
 import type { Profile } from '../../profile/schema.ts';
 import { type LoadedProfile, openProfile, ProfileStore } from '../../profile/store.ts';
-import { confirmAction, reportDeclined } from '../../runner/confirm.ts';
+import { canAsk, confirmAction, reportDeclined } from '../../runner/confirm.ts';
 import { ClusterState } from '../../state/cluster.ts';
 import { createAdminLogin } from './admin-login.ts';
 import { withNewHosts } from './new-hosts.ts';
@@ -35,7 +35,7 @@ import { endPendingSetup } from './setup-marker.ts';
 
 /**
  * Sets up what a profile needs in Vault, after confirmation, and writes the new credentials to a file.
- * @returns 0, or 2 for a dry run with changes
+ * @returns 0, 2 for a dry run with changes, or 4 if differing settings stay
  */
 export async function prepareVault(io: CommandIo, name: string, options: PrepareCommandOptions): Promise<number> {
   const { loaded, joinCommands } = withNewHosts(await openProfile(io, name), options.newHost ?? [], name);
@@ -138,7 +138,8 @@ async function applySteps(io: CommandIo, prepared: PrepareRun, steps: readonly P
     missing: await saveLoginName(io, loaded),
     skipped: appliesChanges ? [] : changes,
   });
-  return EXIT.ok;
+  // A user who was asked and said no has withdrawn that part.
+  return changes.length > 0 && !appliesChanges && !canAsk(io) ? EXIT.partly : EXIT.ok;
 }
 
 /** @throws WizardError `preflight` if something else in Vault is in the way */

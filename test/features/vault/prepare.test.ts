@@ -86,7 +86,7 @@ it('shows what differs in Vault, and changes it only on request', async () => {
   change('pki/roles/pi1', { allowed_domains: ['web.home'], max_ttl: 90, key_type: '', allow_glob_domains: undefined });
   change('sys/policies/acl/etcd-lab-pi1', { policy: '# mine\n' });
   change('auth/userpass/users/etcd-pi1', { token_policies: ['admin'], token_ttl: 0 });
-  await prepare('--yes', 0, [
+  await prepare('--yes', 4, [
     '~ mount a PKI engine at pki: already exists but differs max_lease_ttl: currently 1h, would be 87600h',
     'vault patch pki/roles/pi1 allowed_domains=pi1 key_type=ec max_ttl=43800h',
     'changed lines: - # mine + # etcd cluster lab: certificates of pi1.',
