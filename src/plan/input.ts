@@ -38,7 +38,13 @@ export interface PlanInput extends JobInput {
   /** The client certificates that this computer has issued or copied. */
   clientLog?: readonly { client: string; serial?: string; fingerprint: string; notAfter: number }[];
   /** What this computer has installed for client programs. `user` is the account that `handoff etcdctl` named. */
-  installedClients?: readonly { kind: ClientKind; host: string; user?: string; certificate?: { client: string } }[];
+  installedClients?: readonly {
+    kind: ClientKind;
+    host: string;
+    user?: string;
+    certificate?: { client: string; fingerprint: string };
+    isGone?: true;
+  }[];
   /** Members without a revocation list do not get one in this run, because the restarts would cost the quorum. */
   postponesRevocationList?: true;
   /** What is known of an external CA. Absent until something has to be signed, and for a self-signed CA. */

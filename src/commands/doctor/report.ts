@@ -147,11 +147,7 @@ export function getExitCode(evidence: Evidence, diagnosis: Diagnosis): number {
 
 /** Without a profile, the doctor also tries logins that the user has not named, so only sudo's refusal counts. */
 const wasRefused = ({ source, members }: Evidence): boolean =>
-  members.some(
-    ({ sshError }) =>
-      sshError === 'privilege' ||
-      (source === 'profile' && sshError === 'authentication'),
-  );
+  members.some(({ sshError }) => sshError === 'privilege' || (source === 'profile' && sshError === 'authentication'));
 
 /** Whether no host could be read, and no port of etcd was tried. */
 function hasSeenNothing({ source, members, dials }: Evidence): boolean {

@@ -12,7 +12,8 @@ export function setUpCluster() {
   const readCurrent = async (client = 'k3s') => (await cluster.state.clients.read(client))?.certPem ?? expect.fail();
   const run = (line: string, ...parts: string[]) => cluster.expectRun(`${line} --yes --accept-new-host-keys`, 0, parts);
   /** For a run that leaves part of its work undone. */
-  const runPartly = (line: string, ...parts: string[]) => cluster.expectRun(`${line} --yes --accept-new-host-keys`, 4, parts);
+  const runPartly = (line: string, ...parts: string[]) =>
+    cluster.expectRun(`${line} --yes --accept-new-host-keys`, 4, parts);
   const connect = (hosts: string, ...parts: string[]) => run(`handoff k3s lab --hosts ${hosts} --no-check`, ...parts);
   return { cluster, read, readCurrent, run, runPartly, connect };
 }
