@@ -32,7 +32,13 @@ beforeEach(async () => {
   const options = {
     profile: input.profile,
     profileName: 'homelab',
-    state: { read: async () => input.state, readClientPlaces: async () => input.clientPlaces, cas: {} },
+    state: {
+      read: async () => input.state,
+      readClientPlaces: async () => input.clientPlaces,
+      cas: {},
+      clientLog: { read: async () => [] },
+      installedClients: { read: async () => [] },
+    },
     takeOver: [],
     operation: REPLAY,
     now: () => input.now,

@@ -88,8 +88,8 @@ export async function testChanges(table: Partial<Record<ReleaseCommit, Change[]>
     describe.skipIf(cli === undefined)(`killed in release ${commit}`, () => {
       it.each(changes)('$command goes on by the command that a plan names', async (change) => {
         expect(await killAt(change.killedAt, cli, change)).toBe(true);
-        const { stdout } = await lab.run(['plan', 'homelab']);
-        const [, named = 'replay homelab'] = /^ +etcd-wizard (.+)$/m.exec(stdout) ?? [];
+        const { stdout, stderr } = await lab.run(['plan', 'homelab']);
+        const [, named = 'replay homelab'] = /^ +etcd-wizard (.+)$/m.exec(stdout + stderr) ?? [];
         expect(named.replace(`${lab.controller.home}/`, ''), stdout).toBe(change.named);
         await succeed(`${named} --yes`);
         await expectDone(change);

@@ -70,6 +70,7 @@ describe.skipIf(!hasKubelet)('guide 003 with etcd on the control-plane hosts', (
           'ca.crt 644 root:root',
           'ca.key 600 root:root',
           'etcd/ca.crt 600 root:root',
+          'etcd/revoked.crl 600 root:root',
         ].sort(),
       );
     expect(await each(`cat ${PKI}/ca.crt ${PKI}/ca.key`)).toEqual(Array(3).fill('CA of a Kubernetes\n'.repeat(2)));
@@ -162,7 +163,7 @@ describe.skipIf(!hasKubelet)('guide 003 with etcd on the control-plane hosts', (
         const result = await lab.run(['replay', other, '--yes', ...args]);
         expect(result, result.stdout + result.stderr).toMatchObject({ code: 1 });
         const output = result.stdout + result.stderr;
-        expect(result.stdout.match(/A kubeadm-style etcd is already running/g)).toHaveLength(1);
+        expect(output.match(/A kubeadm-style etcd is already running/g)).toHaveLength(1);
         expect(output).not.toMatch(/Another etcd|Port 2379 on \S+ is in use|will be replaced|contains etcd data/);
         expect(await readFileTrees()).toEqual(before);
         expect(await pids()).toEqual(running);
@@ -170,7 +171,7 @@ describe.skipIf(!hasKubelet)('guide 003 with etcd on the control-plane hosts', (
     );
 
     it('prints commands that work on that etcd', async () => {
-      const output = (await lab.run(['plan', other])).stdout;
+      const output = (await lab.run(['plan', other])).stderr;
       const files = ['ca.crt', 'healthcheck-client.crt', 'healthcheck-client.key'];
       for (const file of files)
         await writeFile(join(lab.controller.home, file), await lab.host(0).read(`${PKI}/etcd/${file}`), {

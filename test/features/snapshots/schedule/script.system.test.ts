@@ -62,7 +62,7 @@ async function setUpHost(settings: Record<string, string | number> = {}): Promis
   await writeFile(at('snapshots/save.sh'), script.replace(FIXED_PATH, ''));
 }
 const save = (...args: string[]) =>
-  run('sh', [at('snapshots/save.sh'), ...args], { env: { PATH: process.env.PATH ?? '' } });
+  run('sh', [at('snapshots/save.sh'), ...args], { env: { PATH: `${at('bin')}:${process.env.PATH}` } });
 const last = () => readFile(at('snapshots/last'), 'utf8');
 const list = () => readdir(folder);
 
@@ -249,7 +249,15 @@ describe.each(shells())('a host with $name', ({ use }) => {
       () => rm(folder, { recursive: true }),
       /backups\/homelab is not there\. Mount its disk/,
     ],
-    ['other users may read the folder', () => chmod(folder, 0o755), /Other users can read/],
+    [
+      'other users may read the folder, on a file system without modes',
+      async () => {
+        await chmod(folder, 0o755);
+        await mkdir(at('bin'));
+        await writeFile(at('bin/chmod'), '#!/bin/sh\n', { mode: 0o755 });
+      },
+      /Other users can read/,
+    ],
   ])('keeps what it has, and says why, when %s', async (_, breakIt, reason) => {
     await save('first');
     const before = await list();
@@ -258,6 +266,13 @@ describe.each(shells())('a host with $name', ({ use }) => {
     expect(await last()).toMatch(reason);
     expect(readHostSnapshot(await last())?.path).toBe(join(folder, before[0] ?? ''));
     if (!reason.source.includes('Mount')) expect(await list()).toEqual(before);
+  });
+
+  it('closes a folder that others may read', async () => {
+    await save('first');
+    await chmod(folder, 0o755);
+    expect((await save('now')).code).toBe(0);
+    expect((await stat(folder)).mode & 0o777).toBe(0o700);
   });
 
   it('runs no other programs from the folder of etcd', async () => {
