@@ -104,10 +104,11 @@ describe('copies of snapshots', () => {
     for (const host of members) await host.sh('systemctl stop ssh.socket ssh 2>/dev/null; pkill sshd; true');
     const found = await runThere('snapshot', 'list', 'homelab', '--from', 'guest@nas:/home/guest/copies', '--json');
     expect(JSON.parse(found.stdout).copies[0].file, found.stderr).toBe(name);
-    await lab.controller.exec('rm', [name]);
     const restored = await runThere('snapshot', 'restore', 'homelab', name, '--yes');
     expect(restored.code).not.toBe(0);
-    expect((await lab.controller.exec('stat', ['-c', '%a', name])).stdout).toBe('600\n');
+    const shown = await runThere('snapshot', 'show', name);
+    expect(shown, shown.stderr).toMatchObject({ code: 0 });
+    expect((await lab.controller.exec('test', ['-e', name])).code).toBe(1);
     for (const host of members) await host.sh('systemctl start ssh');
   }, 240_000);
 

@@ -113,6 +113,7 @@ describe('handoff', () => {
           '/etc/etcd-wizard/homelab/pi/ca.pem 600 pi:pi',
           '/etc/etcd-wizard/homelab/pi/client-key.pem 600 pi:pi',
           '/etc/etcd-wizard/homelab/pi/client.pem 600 pi:pi',
+          '/etc/etcd-wizard/start-check.sh 644 root:root',
           '',
         ].join('\n'),
       );

@@ -1,5 +1,5 @@
 /** Snapshots on real hosts, while somebody writes: saved, restored over a running cluster and into a new one. */
-import { cp } from 'node:fs/promises';
+import { cp, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { MemberHealth } from '../../src/health/types.ts';
@@ -56,7 +56,7 @@ describe('snapshot', () => {
     expect(event).toMatchObject({ cluster: 'homelab', verified: true });
     file = event.file;
     expect(file.startsWith(join(lab.controller.home, 'backups/homelab-'))).toBe(true);
-    expect(events.at(-1)).toEqual({ path: file.replace(/db$/, 'etcd-wizard') });
+    expect(events.at(-1)).toEqual({ path: file });
     for (const host of lab.hosts.slice(0, 2)) {
       expect(await host.sh('ls -A /var/tmp')).not.toContain('etcd-wizard');
       expect(await host.sh('pgrep -xc etcd')).toBe('1\n');
@@ -97,22 +97,25 @@ describe('snapshot', () => {
     const [name = ''] = /^homelab-pi\S+/m.exec(listed.stdout) ?? [];
     expect(await lab.run(['snapshot', 'show', name])).toMatchObject({ code: 0 });
     fromHost = join(lab.controller.home, name);
+    const holder = name.includes('-pi1-') ? first : second;
+    await writeFile(fromHost, await holder.sh(`base64 ${folder}/${name}`), { encoding: 'base64', flag: 'wx' });
   }, 120_000);
 
   it('is restored over a running cluster only if that is named, and after an interruption', async () => {
     await put(21, 25);
-    const refused = await lab.run(['snapshot', 'restore', 'homelab', file, '--yes', '--json']);
+    const restore = ['snapshot', 'restore', 'homelab', file, '--passphrase-file', 'passphrase', '--yes', '--json'];
+    const refused = await lab.run(restore);
     expect(refused.code).toBe(1);
     expect(errorOf(refused).next.join('\n')).toContain('--over homelab');
     expect(await keys()).toHaveLength(25);
 
-    const args = ['snapshot', 'restore', 'homelab', file, '--over', 'homelab', '--yes', '--json'];
+    const args = [...restore, '--over', 'homelab'];
     // Both members are stopped, and their data is moved aside.
     const ended = await runUntil(lab.controller, args, 12, 'SIGKILL');
     expect(ended.sent).toBe(true);
     const replayed = await lab.run(['replay', 'homelab', '--yes', '--json']);
     expect(errorOf(replayed).next.join('\n')).toContain('etcd-wizard snapshot restore homelab');
-    const restored = await lab.run(['snapshot', 'restore', 'homelab', file, '--yes', '--json']);
+    const restored = await lab.run(restore);
     expect(restored, restored.stdout + restored.stderr).toMatchObject({ code: 0 });
     expect(actionsOf(restored).length).toBeGreaterThan(0);
     expect(await keys()).toHaveLength(20);
