@@ -71,7 +71,7 @@ describe('plan and replay of hosts that cannot run a member', () => {
   it('refuse static pods on a host without a kubelet', async () => {
     const etcd = { version: '3.5.24' };
     expect(await expectRefusal({ topology: 'stacked', etcd })).toMatch(
-      /pi2 does not run systemd, which topology: stacked requires[\s\S]*The kubelet is not installed on pi1 and pi3[\s\S]*topology to external[\s\S]*No container runtime is running on pi1 and pi3/,
+      /pi2 does not run systemd, which topology: stacked requires[\s\S]*The kubelet is not installed on pi1 and pi3[\s\S]*No container runtime is running on pi1 and pi3[\s\S]*topology to external/,
     );
     expect(await expectRefusal({ runtime: 'static-pod', etcd })).toMatch(
       /which runtime: static-pod requires[\s\S]*not installed on pi1 and pi3[\s\S]*set runtime to systemd/,
