@@ -138,8 +138,8 @@ async function applySteps(io: CommandIo, prepared: PrepareRun, steps: readonly P
     missing: await saveLoginName(io, loaded),
     skipped: appliesChanges ? [] : changes,
   });
-  // A user who was asked and said no has withdrawn that part.
-  return changes.length > 0 && !appliesChanges && !canAsk(io) ? EXIT.partly : EXIT.ok;
+  // A user who said no has withdrawn that part, and one who came for new credentials has not asked for it.
+  return changes.length > 0 && !appliesChanges && !canAsk(io) && renewals.size === 0 ? EXIT.partly : EXIT.ok;
 }
 
 /** @throws WizardError `preflight` if something else in Vault is in the way */
