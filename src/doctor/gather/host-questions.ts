@@ -103,8 +103,10 @@ function listFileQuestions(etcd: EtcdInstance): HostQuestion[] {
   const folders = ['data-dir', 'wal-dir'].flatMap((flag) => locateSetting(etcd, flag) ?? []);
   const questions = [...files, ...folders.map((place) => toQuestion('data', place))];
   // The wizard's service runs its start check as etcd's user.
-  if (!etcd.container && /^etcd(?:\.service)?$/.test(etcd.manager?.name ?? ''))
-    questions.push(['public', START_CHECK_FILE]);
+  const { kind, name = '' } = etcd.manager ?? {};
+  const isOwnService =
+    (kind === 'systemd' || kind === 'openrc') && !etcd.container && /^etcd(?:\.service)?$/.test(name);
+  if (isOwnService) questions.push(['public', START_CHECK_FILE]);
   const dataDir = locateSetting(etcd, 'data-dir');
   // For a stopped member without a service, only its data shows the account and version that it ran with.
   if (dataDir && !etcd.process && !etcd.manager) questions.push(['writer', dataDir.path]);

@@ -42,13 +42,14 @@ it.each<[string, object, object?]>([
   expect(getTestUser(instance(etcd))).toEqual(expected);
 });
 
+const START_CHECK = 'public|/etc/etcd-wizard/start-check.sh';
 const ask = (etcd: EtcdInstance | undefined, ...others: EtcdInstance[]) =>
   listQuestions({ etcd, others, found: discover() }).map((each) => each.join('|'));
 const managed = (manager: object, settings = {}, more = {}) =>
   instance({ manager: { name: 'etcd', launch: {}, ...manager }, ...more }, settings);
 
 it.each<[object, string[]]>([
-  [{ kind: 'systemd', invocation: 'abc' }, ['journal|etcd.service|abc']],
+  [{ kind: 'systemd', invocation: 'abc' }, [START_CHECK, 'journal|etcd.service|abc']],
   [
     { kind: 'k3s', name: 'k3s', launch: { logFiles: [] } },
     [String.raw`journal|k3s.service|words:"caller":|etcd|:2379|:2380|level=fatal|systemd\[1\]`],
@@ -69,7 +70,18 @@ it('each file of a log is asked for once, with the user', () => {
     ask(
       managed(manager, { 'log-outputs': 'stderr,/b.log,/c.log' }, { process: { ...ETCD, pid: 7, output: '/a.log' } }),
     ),
-  ).toEqual([...['ids|998 997|997,4', 'user|etcd', 'process|7', 'log|/a.log', 'log|/b.log', 'log|/c.log', 'kernel|']]);
+  ).toEqual([
+    ...[
+      'ids|998 997|997,4',
+      'user|etcd',
+      'process|7',
+      START_CHECK,
+      'log|/a.log',
+      'log|/b.log',
+      'log|/c.log',
+      'kernel|',
+    ],
+  ]);
 });
 
 it('the log of another service is asked for if it should run and may be this member', () => {
@@ -81,6 +93,11 @@ it('the log of another service is asked for if it should run and may be this mem
     service('idle', 'a', { isIdle: true }),
     service('running', 'a', {}, { process: {} }),
   ];
-  expect(ask(service('etcd', 'a'), ...others)).toEqual(['journal|etcd.service|', 'journal|twin.service|', 'kernel|']);
+  expect(ask(service('etcd', 'a'), ...others)).toEqual([
+    START_CHECK,
+    'journal|etcd.service|',
+    'journal|twin.service|',
+    'kernel|',
+  ]);
   expect(ask(undefined, ...others)).toEqual(['journal|twin.service|', 'journal|apart.service|', 'kernel|']);
 });
