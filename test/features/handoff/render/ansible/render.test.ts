@@ -24,7 +24,10 @@ describe('renderAnsible', () => {
   it('exports the files of the text file', async () => {
     const { files } = render();
     // The next test compares the templates with what a replay writes.
-    const texts = Object.entries(files).map(([path, text]) => `=== ${path}\n${/\.(?:j2|sh)$/.test(path) ? '' : text}`);
+    const toText = (content: string | Buffer) => (typeof content === 'string' ? content : content.toString('base64'));
+    const texts = Object.entries(files).map(
+      ([path, content]) => `=== ${path}\n${/\.(?:j2|sh)$/.test(path) ? '' : toText(content)}`,
+    );
     await expect(texts.join('\n')).toMatchFileSnapshot('folder.txt');
   });
 
