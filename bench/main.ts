@@ -1,4 +1,4 @@
-/** `npm run bench [-- PART…]`: prints the results. A run of all timed parts also updates docs/benchmarks.md and the README. */
+/** `npm run bench [-- PART…]`: prints the results. A run of `timed` or `width` also updates docs/benchmarks.md. */
 
 import { mkdtemp, rm } from 'node:fs/promises';
 import { cpus, tmpdir, totalmem } from 'node:os';
@@ -21,9 +21,11 @@ import { runningCluster } from './running-cluster.ts';
 import { slips } from './slips.ts';
 import { withoutProfile } from './without-profile.ts';
 
+type Section = 'speed' | 'pi' | 'width';
+
 interface Part {
   /** The section of docs/benchmarks.md that gets its rows. Without one, the part writes its own or none. */
-  section?: 'speed' | 'pi';
+  section?: Section;
   needsLab?: boolean;
   /** Too long for a run of all parts. */
   isOnRequest?: boolean;
@@ -79,14 +81,19 @@ function summarize({ speed, pi }: Record<'speed' | 'pi', Row[]>): string {
   return formatTable(['', 'from a server', 'from a Pi-like controller'], rows);
 }
 
-const TIMED = Object.keys(PARTS).filter((name) => PARTS[name]?.section !== undefined);
-const asked = process.argv.slice(2).flatMap((name) => (name === 'timed' ? TIMED : name));
+const listParts = (...sections: Section[]): string[] =>
+  Object.entries(PARTS).flatMap(([name, { section }]) => (section && sections.includes(section) ? name : []));
+const GROUPS: Record<string, string[]> = { timed: listParts('speed', 'pi'), width: listParts('width') };
+const asked = process.argv.slice(2).flatMap((name) => GROUPS[name] ?? name);
 const unknown = asked.filter((name) => !(name in PARTS));
 if (unknown.length > 0) {
-  console.error(`Unknown part: ${unknown.join(', ')}. The parts are ${Object.keys(PARTS).join(', ')}, and timed.`);
+  console.error(
+    `Unknown part: ${unknown.join(', ')}. The parts are ${Object.keys({ ...PARTS, ...GROUPS }).join(', ')}.`,
+  );
   process.exit(64);
 }
-const sections: Record<'speed' | 'pi', Row[]> = { speed: [], pi: [] };
+const sections: Record<Section, Row[]> = { speed: [], pi: [], width: [] };
+const measured = new Set<string>();
 let hasFailed = false;
 for (const [name, part] of Object.entries(PARTS)) {
   if (asked.length > 0 ? !asked.includes(name) : part.isOnRequest) continue;
@@ -95,15 +102,17 @@ for (const [name, part] of Object.entries(PARTS)) {
     const rows = await measurePart(part);
     console.log(table(rows));
     if (part.section) sections[part.section].push(...rows);
+    measured.add(name);
   } catch (error) {
     console.log(`Not measured: ${error instanceof Error ? error.message : error}`);
     hasFailed = true;
   }
 }
-const hasAllTimes = asked.length === 0 || TIMED.every((name) => asked.includes(name));
-if (hasAllTimes && !hasFailed) {
+const isComplete = (...wanted: Section[]): boolean => listParts(...wanted).every((name) => measured.has(name));
+if (isComplete('speed', 'pi')) {
   await writeSection('speed', `${await describeRun()}\n\n${table(sections.speed)}`);
   await writeSection('pi', table(sections.pi));
   await writeSection('figures', summarize(sections), 'README.md');
 }
+if (isComplete('width')) await writeSection('width', `${await describeRun()}\n\n${table(sections.width)}`);
 process.exit(hasFailed ? 1 : 0);
