@@ -11,6 +11,7 @@ const root = new URL('..', import.meta.url);
 export const SECTIONS = [
   { name: 'commands', page: 'docs/commands.md', module: 'src/commands/docs.ts', make: 'renderCommandsTable' },
   { name: 'questions', page: 'docs/answers.md', module: 'src/wizard/docs.ts', make: 'renderQuestionsTable' },
+  { name: 'limits', page: 'docs/limits.md', module: 'src/commands/limits-docs.ts', make: 'renderLimitsTable' },
   { name: 'releases', page: 'docs/releases.md', module: 'src/etcd/docs.ts', make: 'renderReleasesTable' },
   {
     name: 'troubleshooting',

@@ -79,14 +79,10 @@ const PURE = [
   'src/doctor/',
   'src/base/certificate-name.ts',
   'src/base/changed-host-keys.ts',
-  'src/base/clean.ts',
-  'src/base/clocks.ts',
-  'src/base/format.ts',
+  ...['clean', 'clocks', 'format'].map((part) => `src/base/${part}.ts`),
   // The language is chosen once, before anything else runs.
   'src/base/language.ts',
-  'src/base/group.ts',
-  'src/base/nested.ts',
-  'src/base/outcomes.ts',
+  ...['group', 'limits', 'nested', 'outcomes'].map((part) => `src/base/${part}.ts`),
   // Reads how the program was started, which never changes.
   'src/base/program-name.ts',
   'src/base/quote.ts',

@@ -1,10 +1,9 @@
-/**
- * Reads files named by a user or a profile. Only regular files: a pipe without a writer would block, and a device never
- * ends.
- */
+/** Guard: every file and pipe is read here, and never beyond a limit. test/rules.test.ts forbids other ways. */
 
-import { constants, open } from 'node:fs/promises';
-import { WizardError } from './errors.ts';
+import { closeSync, constants, fstatSync, openSync, readFileSync, realpathSync, type Stats } from 'node:fs';
+import { open } from 'node:fs/promises';
+import { getErrorCode, WizardError } from './errors.ts';
+import { formatBytes } from './format.ts';
 import { t } from './language.ts';
 
 export type ReadFailure = 'missing' | 'folder' | 'special' | 'forbidden' | 'huge' | 'failed';
@@ -42,29 +41,89 @@ export function explainFileError(cause: unknown): { why: string; next: string[] 
   return { why: FAILURES_BY_CODE[code]?.[1] ?? message, next: [] };
 }
 
-/** Uses kilobytes of 1024 or 1000 bytes, whichever makes the limit a round number. */
-function describeSizeLimit(size: number, limit: number): string {
-  const unit = limit % 1024 === 0 ? 1024 : 1000;
-  return t`It is too large: ${Math.ceil(size / unit)} kB (the limit is ${Math.floor(limit / unit)} kB).`;
+export const hasFailure = (thrown: unknown, failure: ReadFailure): thrown is UnreadableFileError =>
+  thrown instanceof UnreadableFileError && thrown.failure === failure;
+
+export const describeSizeLimit = (maxBytes: number): string =>
+  t`It is too large: the limit is ${formatBytes(maxBytes)}.`;
+
+function assertFits(size: number, maxBytes: number): void {
+  if (size > maxBytes) throw new UnreadableFileError('huge', describeSizeLimit(maxBytes));
 }
 
-/** Follows links. @throws UnreadableFileError */
-export async function readRegularFile(path: string, maxBytes: number): Promise<RegularFile> {
+function assertReadable(stats: Stats, maxBytes: number, acceptsPipes: boolean): void {
+  if (stats.isDirectory()) throw new UnreadableFileError('folder', t`It is a folder, not a file.`);
+  if (!acceptsPipes && !stats.isFile()) throw new UnreadableFileError('special', t`It is not a regular file.`);
+  assertFits(stats.size, maxBytes);
+}
+
+function asUnreadableError(cause: unknown): UnreadableFileError {
+  if (cause instanceof UnreadableFileError) return cause;
+  const [failure, reason] = FAILURES_BY_CODE[getErrorCode(cause)] ?? ['failed', `${(cause as Error).message}.`];
+  return new UnreadableFileError(failure, reason, cause);
+}
+
+/** Passes the chunks on. @throws UnreadableFileError as soon as they exceed the limit */
+export async function* limitStream(chunks: AsyncIterable<Buffer | string>, maxBytes: number): AsyncIterable<Buffer> {
+  let size = 0;
+  for await (const chunk of chunks) {
+    const bytes = typeof chunk === 'string' ? Buffer.from(chunk) : chunk;
+    size += bytes.length;
+    assertFits(size, maxBytes);
+    yield bytes;
+  }
+}
+
+/** @throws UnreadableFileError */
+export const readStream = async (chunks: AsyncIterable<Buffer | string>, maxBytes: number): Promise<Buffer> =>
+  Buffer.concat(await Array.fromAsync(limitStream(chunks, maxBytes)));
+
+/** Opening a pipe without a writer would block. */
+const READ_AT_ONCE = constants.O_RDONLY | constants.O_NONBLOCK;
+
+async function readBounded(path: string, maxBytes: number, acceptsPipes: boolean): Promise<RegularFile> {
   try {
-    const handle = await open(path, constants.O_RDONLY | constants.O_NONBLOCK);
+    const handle = await open(path, acceptsPipes ? 'r' : READ_AT_ONCE);
     try {
       const stats = await handle.stat();
-      if (stats.isDirectory()) throw new UnreadableFileError('folder', t`It is a folder, not a file.`);
-      if (!stats.isFile()) throw new UnreadableFileError('special', t`It is not a regular file.`);
-      if (stats.size > maxBytes) throw new UnreadableFileError('huge', describeSizeLimit(stats.size, maxBytes));
-      return { bytes: await handle.readFile(), mode: stats.mode, uid: stats.uid };
+      assertReadable(stats, maxBytes, acceptsPipes);
+      // Pipes, devices and the files in /proc do not tell their size.
+      const bytes = await (stats.isFile() && stats.size > 0
+        ? handle.readFile()
+        : readStream(handle.createReadStream({ autoClose: false }), maxBytes));
+      return { bytes, mode: stats.mode, uid: stats.uid };
     } finally {
       await handle.close();
     }
   } catch (cause) {
-    if (cause instanceof UnreadableFileError) throw cause;
-    const { code = '', message } = cause as NodeJS.ErrnoException;
-    const [failure, reason] = FAILURES_BY_CODE[code] ?? ['failed' as const, `${message}.`];
-    throw new UnreadableFileError(failure, reason, cause);
+    throw asUnreadableError(cause);
+  }
+}
+
+/** Follows links, and never waits: it refuses pipes and devices. @throws UnreadableFileError */
+export const readRegularFile = (path: string, maxBytes: number): Promise<RegularFile> =>
+  readBounded(path, maxBytes, false);
+
+/** Also takes `<(command)`, /dev/stdin and /dev/null. @throws UnreadableFileError */
+export const readFileOrPipe = (path: string, maxBytes: number): Promise<RegularFile> =>
+  readBounded(path, maxBytes, true);
+
+/** The text of a file or pipe that a program wrote. @throws UnreadableFileError */
+export const readUtf8 = async (path: string, maxBytes: number): Promise<string> =>
+  (await readFileOrPipe(path, maxBytes)).bytes.toString();
+
+/** Like `readRegularFile`, but /dev/null is an empty file: a masked systemd unit links to it. */
+export function readRegularFileSync(path: string, maxBytes: number): Buffer {
+  try {
+    const descriptor = openSync(path, READ_AT_ONCE);
+    try {
+      const stats = fstatSync(descriptor);
+      assertReadable(stats, maxBytes, stats.isCharacterDevice() && realpathSync(path) === '/dev/null');
+      return readFileSync(descriptor);
+    } finally {
+      closeSync(descriptor);
+    }
+  } catch (cause) {
+    throw asUnreadableError(cause);
   }
 }

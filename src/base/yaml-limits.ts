@@ -1,8 +1,7 @@
 /** Guards against YAML that would take all memory, or end the process. */
-import { type CST, type Document, isAlias, isNode, Lexer, Parser, visit } from 'yaml';
-
-/** Far above any real file. */
-const MAX_NESTING = 500;
+import { type Document, isAlias, isNode, Lexer, Parser, visit } from 'yaml';
+import { t } from './language.ts';
+import { MAX_COUNT } from './limits.ts';
 
 /**
  * Matches a token that starts a key or value: 0x1f, which the lexer emits before a plain scalar, a quote, an alias or a
@@ -21,24 +20,21 @@ export function hasMoreValues(text: string, limit: number): boolean {
 
 /**
  * Call this before `parseDocument`. That function recurses, and V8 aborts the process if it compiles a regular
- * expression on a nearly full stack. The low-level `Parser` used here does not recurse.
+ * expression on a nearly full stack. The low-level `Parser` recurses only to close levels, so it is stopped before.
  */
 export function isNestedTooDeeply(text: string): boolean {
   // Each level needs at least one character.
-  if (text.length <= MAX_NESTING) return false;
-  const pending: { token: CST.Token; depth: number }[] = [...new Parser().parse(text)].map((token) => ({
-    token,
-    depth: 0,
-  }));
-  for (let next = pending.pop(); next !== undefined; next = pending.pop()) {
-    const { token, depth } = next;
-    if (depth > MAX_NESTING) return true;
-    if (token.type === 'document' && token.value) pending.push({ token: token.value, depth });
-    for (const { key, value } of 'items' in token ? token.items : [])
-      for (const inner of [key, value]) if (inner) pending.push({ token: inner, depth: depth + 1 });
+  if (text.length <= MAX_COUNT.yamlLevels) return false;
+  const parser = new Parser();
+  for (const token of new Lexer().lex(text)) {
+    Array.from(parser.next(token));
+    // Besides the open levels, the stack holds the document and the innermost value.
+    if (parser.stack.length > MAX_COUNT.yamlLevels + 2) return true;
   }
   return false;
 }
+
+export const TOO_MANY_ALIASES = t`The aliases (*name) expand too much: the limit is ${MAX_COUNT.yamlAliases} repetitions. Write out the repeated parts.`;
 
 /** The name of the first alias inside its own anchor, which would expand forever. */
 export function findEndlessAlias(document: Document): string | undefined {

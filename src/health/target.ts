@@ -1,12 +1,12 @@
 /** Endpoints and client files from etcdctl's flags and environment variables, with etcdctl's meaning. */
 
-import { readFile } from 'node:fs/promises';
 import { uniqBy } from 'es-toolkit/array/uniqBy';
 import { cleanLine } from '../base/clean.ts';
 import { WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
+import { MAX_BYTES } from '../base/limits.ts';
 import { quote } from '../base/quote.ts';
-import { explainFileError } from '../base/regular-file.ts';
+import { explainFileError, readFileOrPipe } from '../base/regular-file.ts';
 import { parseCertificates } from '../pki/certificate.ts';
 import { hasMatchingKey, readPrivateKey } from '../pki/private-key.ts';
 import type { TlsCredentials } from '../pki/types.ts';
@@ -122,7 +122,7 @@ async function readCredentials({
 /** @param check throws for other content */
 async function readPem(path: string, check: (pem: string) => unknown): Promise<string> {
   try {
-    const pem = await readFile(path, 'latin1');
+    const pem = (await readFileOrPipe(path, MAX_BYTES.pem)).bytes.toString('latin1');
     check(pem);
     return pem;
   } catch (cause) {

@@ -2,7 +2,9 @@
 
 import { Readable, type Writable } from 'node:stream';
 import { createInterruptedError, WizardError } from '../base/errors.ts';
+import { formatBytes } from '../base/format.ts';
 import { t } from '../base/language.ts';
+import { MAX_BYTES } from '../base/limits.ts';
 import { Output } from './output.ts';
 import type { ExecOptions, ExecResult } from './transport.ts';
 
@@ -17,8 +19,6 @@ export interface RunningCommand {
 }
 
 const DEFAULT_TIMEOUT_MS = 60_000;
-/** Limit of each output stream, bytes. */
-const MAX_OUTPUT = 64 * 1024 * 1024;
 
 /** @throws WizardError `timeout`, `interrupted`, `remote` (endless output); whatever `start` and `ended` reject with */
 export function runCommand(
@@ -58,7 +58,7 @@ export function runCommand(
         if (isDone) return;
         if (stream === 'stdout' && onData !== undefined) return forwardData(chunk);
         output.take(chunk);
-        if (output.size > MAX_OUTPUT) fail(createOutputError(host, step));
+        if (output.size > MAX_BYTES.commandOutput) fail(createOutputError(host, step));
       });
       return output;
     };
@@ -102,7 +102,7 @@ const createOutputError = (host: string, step: string | undefined): WizardError 
   new WizardError('remote', t`${host} is sending endless output${step === undefined ? '' : `: ${step}`}.`, {
     host,
     step,
-    why: t`The output was cut off after ${MAX_OUTPUT / 1024 / 1024} MiB.`,
+    why: t`The output was cut off after ${formatBytes(MAX_BYTES.commandOutput)}.`,
     next: [
       t`Check the login scripts on the host (~/.bashrc, ~/.profile): they must not print anything in non-interactive sessions.`,
     ],

@@ -1,6 +1,6 @@
 /** Verifies a host's key before any secret is sent to it, and records accepted keys. */
 
-import { mkdir, open, readFile } from 'node:fs/promises';
+import { mkdir, open } from 'node:fs/promises';
 import { userInfo } from 'node:os';
 import { dirname, join } from 'node:path';
 import { uniq } from 'es-toolkit/array/uniq';
@@ -9,8 +9,10 @@ import type { ServerHostKeyAlgorithm } from 'ssh2';
 import { type ChangedHostKey, ChangedKeyError, getFingerprintCommand } from '../base/changed-host-keys.ts';
 import { WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
+import { MAX_BYTES } from '../base/limits.ts';
 import { OtherMemberError } from '../base/moved-hosts.ts';
 import { quote } from '../base/quote.ts';
+import { readFileOrPipe, readUtf8, type UnreadableFileError } from '../base/regular-file.ts';
 import {
   coversName,
   dropReplaced,
@@ -254,10 +256,10 @@ function isDefaultFile(file: string): boolean {
 /** A missing file counts as empty. An unreadable one is an error, since known hosts would look unknown. */
 async function readEntries(path: string): Promise<KnownHostEntry[]> {
   try {
-    return parseKnownHosts(await readFile(path, 'utf8'), path);
+    return parseKnownHosts(await readUtf8(path, MAX_BYTES.settings), path);
   } catch (thrown) {
-    const cause = thrown as NodeJS.ErrnoException;
-    if (cause.code === 'ENOENT' || cause.code === 'ENOTDIR') return [];
+    const cause = thrown as UnreadableFileError;
+    if (cause.failure === 'missing') return [];
     throw new WizardError('state', t`Cannot read the known host keys in ${path}.`, {
       why: cause.message,
       next: [`ls -l ${quote(path)}`],
@@ -311,12 +313,12 @@ async function assertNotRevoked(target: SshTarget, key: Buffer): Promise<void> {
   if (path === undefined) return;
   let isListed: boolean;
   try {
-    isListed = listsKey(await readFile(path), key);
+    isListed = listsKey((await readFileOrPipe(path, MAX_BYTES.settings)).bytes, key);
   } catch (thrown) {
     const cause = thrown as Error;
     throw new WizardError('state', t`Cannot read the list of revoked host keys.`, {
       host: target.host,
-      why: t`${cause.message}. Your SSH configuration refers to this file (RevokedHostKeys ${path}), and ssh will not trust any host without it.`,
+      why: t`${cause.message.replace(/\.$/, '')}. Your SSH configuration refers to this file (RevokedHostKeys ${path}), and ssh will not trust any host without it.`,
       next: [`ls -l ${quote(path)}`],
       cause,
     });

@@ -3,12 +3,13 @@
  * encrypted key is decrypted only after a host has accepted its public key.
  */
 
-import { readFile } from 'node:fs/promises';
 import type { BaseAgent, ParsedKey } from 'ssh2';
 import { cleanLine } from '../base/clean.ts';
 import { WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
+import { MAX_BYTES } from '../base/limits.ts';
 import { quotePath } from '../base/quote.ts';
+import { readFileOrPipe, readRegularFile, type UnreadableFileError } from '../base/regular-file.ts';
 import type { PromptQueue } from './prompter.ts';
 import { type SshTarget, WINDOWS_AGENT } from './ssh-target.ts';
 
@@ -117,13 +118,14 @@ export class Identities {
   async #read(path: string): Promise<KeyFile> {
     let data: Buffer;
     try {
-      data = await readFile(path);
+      data = (await readFileOrPipe(path, MAX_BYTES.pem)).bytes;
     } catch (thrown) {
-      const cause = thrown as NodeJS.ErrnoException;
+      const cause = thrown as UnreadableFileError;
+      if (cause.failure === 'huge') return { state: 'broken', why: cause.message };
       const publicKey = await this.#readPublicKey(path);
       // The private key may be in the agent alone (a hardware key).
       if (publicKey) return { state: 'public', key: publicKey };
-      return cause.code === 'ENOENT'
+      return cause.failure === 'missing'
         ? { state: 'missing', why: t`no such file` }
         : { state: 'broken', why: cause.message };
     }
@@ -143,8 +145,9 @@ export class Identities {
   }
 
   async #readPublicKey(path: string): Promise<ParsedKey | undefined> {
-    const data = await readFile(`${path}.pub`).catch(() => undefined); // optional beside the private key
-    const key = data === undefined ? undefined : this.#parse(data);
+    // It is optional beside the private key.
+    const file = await readRegularFile(`${path}.pub`, MAX_BYTES.pem).catch(() => undefined);
+    const key = file && this.#parse(file.bytes);
     return key instanceof Error ? undefined : key;
   }
 

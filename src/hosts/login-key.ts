@@ -1,14 +1,16 @@
 /** Finds or creates the user's SSH key, and installs it on hosts so that they no longer need a password. */
 
 import { existsSync } from 'node:fs';
-import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { userInfo } from 'node:os';
 import { basename, join } from 'node:path';
 import pLimit from 'p-limit';
 import { asWizardError, WizardError } from '../base/errors.ts';
 import type { KeyInstallation } from '../base/key-notice.ts';
 import { t } from '../base/language.ts';
+import { MAX_BYTES } from '../base/limits.ts';
 import { quote } from '../base/quote.ts';
+import { readUtf8 } from '../base/regular-file.ts';
 import { loadSsh2 } from './load-ssh2.ts';
 import LOGIN_KEY_SCRIPT from './scripts/login-key.sh';
 import { DEFAULT_KEYS, type SshTarget } from './ssh-target.ts';
@@ -58,7 +60,7 @@ export async function findOrCreateLoginKey(
   const folder = join(environment.HOME || userInfo().homedir, '.ssh');
   for (const path of [...configured, ...DEFAULT_KEYS.map((name) => join(folder, name))]) {
     const hasPrivateKey = existsSync(path);
-    const text = hasPrivateKey ? await readFile(`${path}.pub`, 'utf8').catch(() => '') : '';
+    const text = hasPrivateKey ? await readUtf8(`${path}.pub`, MAX_BYTES.pem).catch(() => '') : '';
     const publicKey = text.split('\n')[0]?.trim() ?? '';
     if (/^(?:ssh|ecdsa)-[\w@.-]+ [A-Za-z0-9+/=]+/.test(publicKey)) return { path, publicKey, isNew: false };
     // A private key without its .pub file is never overwritten, because other hosts may depend on it.

@@ -1,6 +1,6 @@
-/** This computer's network addresses, for a cluster in which it is one of the hosts. */
-import { readFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
+import { MAX_BYTES } from '../base/limits.ts';
+import { readRegularFileSync } from '../base/regular-file.ts';
 
 /** Interfaces of containers and virtual machines, unreachable from other hosts. */
 export const INTERNAL_INTERFACE =
@@ -14,7 +14,8 @@ export function listOwnAddresses(): string[] {
   if (process.platform !== 'linux') return [];
   try {
     // The default route has the destination 00000000.
-    const [, defaultDevice] = /^(\S+)\t0{8}\t/m.exec(readFileSync('/proc/net/route', 'utf8')) ?? [];
+    const routes = readRegularFileSync('/proc/net/route', MAX_BYTES.settings).toString();
+    const [, defaultDevice] = /^(\S+)\t0{8}\t/m.exec(routes) ?? [];
     return Object.entries(networkInterfaces())
       .filter(([device]) => !INTERNAL_INTERFACE.test(device))
       .sort(([one], [other]) => Number(other === defaultDevice) - Number(one === defaultDevice))

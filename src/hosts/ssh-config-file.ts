@@ -3,9 +3,12 @@
  * command can evaluate them, and to list host aliases.
  */
 
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
+import { WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
+import { MAX_BYTES } from '../base/limits.ts';
+import { hasFailure, readRegularFileSync } from '../base/regular-file.ts';
 import { splitLines } from '../base/system.ts';
 import { matchesPatterns, matchesWildcard } from './known-hosts.ts';
 
@@ -37,8 +40,8 @@ export function readConfigFiles(
     return false;
   };
   const lines = [
-    ...readFile(join(home, '.ssh', 'config'), { base: join(home, '.ssh'), home, matches }),
-    ...readFile(systemFile, { base: dirname(systemFile), home, matches }),
+    ...readConfigFile(join(home, '.ssh', 'config'), { base: join(home, '.ssh'), home, matches }),
+    ...readConfigFile(systemFile, { base: dirname(systemFile), home, matches }),
   ];
   // As in ssh, the first ProxyJump or ProxyCommand overrides all later ones of both kinds. "ProxyCommand none" does so
   // too, but "ProxyJump none" does not override a ProxyCommand.
@@ -60,12 +63,12 @@ export function listHostAliases(home: string): string[] {
     if (keyword === 'host') for (const pattern of patterns) if (!/[*?!]/.test(pattern)) aliases.add(pattern);
     return true;
   };
-  readFile(join(home, '.ssh', 'config'), { base: join(home, '.ssh'), home, matches });
+  readConfigFile(join(home, '.ssh', 'config'), { base: join(home, '.ssh'), home, matches });
   return [...aliases];
 }
 
 /** Returns the lines that apply. */
-function readFile(file: string, context: ReadContext, depth = 0): ConfigLine[] {
+function readConfigFile(file: string, context: ReadContext, depth = 0): ConfigLine[] {
   let applies = true;
   return splitLines(readText(file) ?? '').flatMap((line, index): ConfigLine[] => {
     const [first = '', ...words] = splitWords(line);
@@ -77,7 +80,7 @@ function readFile(file: string, context: ReadContext, depth = 0): ConfigLine[] {
     if (keyword === '' || !applies) return [];
     if (keyword !== 'include') return [[keyword, words.join(' ')]];
     const files = depth < MAX_DEPTH ? words.flatMap((pattern) => expandInclude(pattern, context)) : [];
-    return files.flatMap((each) => readFile(each, context, depth + 1));
+    return files.flatMap((each) => readConfigFile(each, context, depth + 1));
   });
 }
 
@@ -111,8 +114,9 @@ function expandInclude(pattern: string, { base, home }: ReadContext): string[] {
 /** @returns undefined if the file is missing or unreadable; it is optional */
 export function readText(path: string): string | undefined {
   try {
-    return readFileSync(path, 'utf8');
-  } catch {
-    return undefined;
+    return readRegularFileSync(path, MAX_BYTES.settings).toString();
+  } catch (cause) {
+    if (!hasFailure(cause, 'huge')) return undefined;
+    throw new WizardError('bad-input', t`Cannot read ${path}.`, { why: cause.message, cause });
   }
 }

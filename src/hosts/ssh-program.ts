@@ -6,14 +6,16 @@
 
 import { type ChildProcess, type ChildProcessByStdio, execFile, spawn } from 'node:child_process';
 import { existsSync, rmSync } from 'node:fs';
-import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir, userInfo } from 'node:os';
 import { dirname, join } from 'node:path';
 import { duplexPair, type Readable, type Writable } from 'node:stream';
 import { promisify } from 'node:util';
 import { cleanLine } from '../base/clean.ts';
 import { t } from '../base/language.ts';
+import { MAX_BYTES } from '../base/limits.ts';
 import { pause } from '../base/parallel.ts';
+import { readUtf8 } from '../base/regular-file.ts';
 import { dropSecretVariables } from '../base/secrets/names.ts';
 import { isWindows } from '../base/system.ts';
 import { ChannelRefused, type SshConnection } from './channel.ts';
@@ -55,7 +57,7 @@ export async function needsSshProgram({ target, environment }: ProgramLogin): Pr
     ...['id_ed25519_sk', 'id_ecdsa_sk'].map((name) => join(home, '.ssh', name)),
   ];
   const isHardwareOrCertificate = async (path: string) =>
-    existsSync(`${path}-cert.pub`) || /^sk-/.test(await readFile(`${path}.pub`, 'latin1').catch(() => ''));
+    existsSync(`${path}-cert.pub`) || /^sk-/.test(await readUtf8(`${path}.pub`, MAX_BYTES.pem).catch(() => ''));
   if (target.hasCertificate || (await Promise.all(files.map(isHardwareOrCertificate))).includes(true)) return true;
   if (target.agent === undefined) return false;
   const env = { ...dropSecretVariables(environment), SSH_AUTH_SOCK: target.agent };
@@ -205,7 +207,7 @@ function shareLogin(
         child.on('error', () => reject(createLostError()));
         child.on('close', resolve);
       }).then(async (code) => {
-        const sshLog = await readFile(log, 'utf8').catch(() => '');
+        const sshLog = await readUtf8(log, MAX_BYTES.commandOutput).catch(() => '');
         await rm(log, { force: true });
         // ssh exits with the command's status, or with 255 for its own failure. A 255 is the command's own if ssh logged
         // nothing and the master stays alive.

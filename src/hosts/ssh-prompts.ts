@@ -1,10 +1,12 @@
 /** Passes the prompts of the ssh program to the user, as the questions that a login with ssh2 asks. */
 
 import { constants } from 'node:fs';
-import { readFile, rm, writeFile } from 'node:fs/promises';
+import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { cleanLine } from '../base/clean.ts';
 import { t } from '../base/language.ts';
+import { MAX_BYTES } from '../base/limits.ts';
+import { readUtf8 } from '../base/regular-file.ts';
 import ASKPASS from './askpass.sh';
 import { formatPasswordId } from './auth.ts';
 import { createUnknownError } from './host-keys.ts';
@@ -42,7 +44,7 @@ export class SshPrompts {
   /** @returns whether ssh had a prompt open */
   async answerOpenPrompt(): Promise<boolean> {
     const path = join(this.#folder, 'prompt');
-    const prompt = await readFile(path, 'utf8').catch(() => undefined);
+    const prompt = await readUtf8(path, MAX_BYTES.settings).catch(() => undefined);
     if (prompt === undefined) return false;
     await rm(path, { force: true });
     let answer: string | undefined;

@@ -1,7 +1,9 @@
 /** Reads and writes PEM. Reading ignores any text around the blocks, but rejects a damaged block. */
 
 import { WizardError } from '../base/errors.ts';
+import { formatBytes } from '../base/format.ts';
 import { t } from '../base/language.ts';
+import { MAX_BYTES, MAX_COUNT } from '../base/limits.ts';
 
 export interface PemBlock {
   /** Such as `CERTIFICATE`, `PRIVATE KEY`. */
@@ -11,9 +13,6 @@ export interface PemBlock {
   headers: string[];
 }
 
-/** A system's bundle of trusted certificates holds about 150 in 250 kB. */
-const MAX_BYTES = 1024 * 1024;
-const MAX_BLOCKS = 1000;
 const MARKER = /^-----(BEGIN|END) ([A-Z0-9 ]{1,64})-----$/;
 
 /**
@@ -22,10 +21,10 @@ const MARKER = /^-----(BEGIN|END) ([A-Z0-9 ]{1,64})-----$/;
  * @throws WizardError `bad-input` that names what the text holds instead, or the damaged line
  */
 export function readPem(text: string, what = 'certificate'): PemBlock[] {
-  if (text.length > MAX_BYTES)
+  if (text.length > MAX_BYTES.pem)
     throw createPemError(
       t`This is too large to be a ${what}: ${Math.ceil(text.length / 1024)} kB.`,
-      t`The limit is ${MAX_BYTES / 1024} kB.`,
+      t`The limit is ${formatBytes(MAX_BYTES.pem)}.`,
     );
   if (text.trim() === '') throw createPemError(t`The ${what} file is empty.`);
   const blocks: PemBlock[] = [];
@@ -46,7 +45,8 @@ export function readPem(text: string, what = 'certificate'): PemBlock[] {
     } else if (side === 'END') {
       blocks.push(closeBlock(open, label, lineNumber));
       open = undefined;
-      if (blocks.length > MAX_BLOCKS) throw createPemError(t`The file contains more than ${MAX_BLOCKS} PEM blocks.`);
+      if (blocks.length > MAX_COUNT.pemBlocks)
+        throw createPemError(t`The file contains more than ${MAX_COUNT.pemBlocks} PEM blocks.`);
     } else if (open && line !== '') {
       addLine(open, line);
     }

@@ -3,10 +3,12 @@
 import { type Document, isAlias, isNode, LineCounter, type ParsedNode, parseDocument, visit } from 'yaml';
 import { cleanLine } from '../base/clean.ts';
 import { WizardError } from '../base/errors.ts';
+import { formatBytes } from '../base/format.ts';
 import { t } from '../base/language.ts';
+import { MAX_BYTES, MAX_COUNT } from '../base/limits.ts';
 import { quote } from '../base/quote.ts';
 import { keepNamesReadable } from '../base/secrets/known.ts';
-import { findEndlessAlias, hasMoreValues, isNestedTooDeeply } from '../base/yaml-limits.ts';
+import { findEndlessAlias, hasMoreValues, isNestedTooDeeply, TOO_MANY_ALIASES } from '../base/yaml-limits.ts';
 import { findNumberText, keepNumberTexts } from '../base/yaml-numbers.ts';
 import { formatLine, formatValue, HIDDEN_VALUE, shorten } from './format-value.ts';
 import { normalizeValues } from './normalize.ts';
@@ -14,13 +16,6 @@ import { parseProfile } from './parse.ts';
 import { type Profile, type ProfileFile, type ProfileProblem, SCHEMA_VERSION } from './schema.ts';
 import { explainSyntaxErrors, findRepeatedFields } from './yaml-errors.ts';
 
-/** No profile needs more: 99 hosts with everything set are about 60 kB. */
-export const MAX_PROFILE_BYTES = 1_000_000;
-/** What aliases may expand to, so that a few lines cannot fill the memory ("billion laughs"). */
-const MAX_ALIASES = 100;
-const MAX_DEPTH = 32;
-/** 99 hosts with everything set have 3,000 names and values. */
-const MAX_VALUES = 20_000;
 /** At most this many problems are reported in one error. */
 const MAX_PROBLEMS = 100;
 
@@ -139,8 +134,8 @@ function parseYaml(
       next: [t`View the file:`, `less -N ${quote(cleanLine(source))}`],
     });
   };
-  if (Buffer.byteLength(text) > MAX_PROFILE_BYTES)
-    fail(t`is too large to be a profile`, t`It is larger than ${MAX_PROFILE_BYTES / 1000} kB.`);
+  if (Buffer.byteLength(text) > MAX_BYTES.profile)
+    fail(t`is too large to be a profile`, t`The limit is ${formatBytes(MAX_BYTES.profile)}.`);
   const lines = new LineCounter();
   const formatPosition = (offset: number) => {
     const { line, col } = lines.linePos(offset);
@@ -181,10 +176,10 @@ function parseYaml(
       );
     if (isNode(node) && !isAlias(node) && node.anchor !== undefined) anchors.add(node.anchor);
     // Each level of a mapping adds two nodes to the path: the mapping and the key-value pair.
-    if (path.length <= MAX_DEPTH * 2) return undefined;
+    if (path.length <= MAX_COUNT.profileLevels * 2) return undefined;
     return fail(
       t`is nested too deeply`,
-      isNode(node) && node.range ? formatPosition(node.range[0]) : t`No supported file needs this much nesting.`,
+      t`${formatPosition(isNode(node) ? (node.range?.[0] ?? 0) : 0)}: the limit is ${MAX_COUNT.profileLevels} levels`,
     );
   });
   return { document, lines };
@@ -202,8 +197,9 @@ function parseStrictly(
     // "silent" would also accept a second document.
     logLevel: 'error',
   } as const;
-  if (hasMoreValues(text, MAX_VALUES)) return fail(t`It has more than ${MAX_VALUES} keys and values.`);
-  if (isNestedTooDeeply(text)) return fail(t`It is nested too deeply.`);
+  if (hasMoreValues(text, MAX_COUNT.profileValues))
+    return fail(t`It has more than ${MAX_COUNT.profileValues} keys and values.`);
+  if (isNestedTooDeeply(text)) return fail(t`It is nested too deeply: the limit is ${MAX_COUNT.profileLevels} levels.`);
   // The parser's own check for duplicate keys takes quadratic time, so findRepeatedFields replaces it.
   const document = parseDocument(text, { ...options, lineCounter, uniqueKeys: false });
   document.errors.push(...findRepeatedFields(document));
@@ -213,11 +209,11 @@ function parseStrictly(
 
 function toValue(document: Document.Parsed<ParsedNode>, source: string): unknown {
   try {
-    return document.toJS({ maxAliasCount: MAX_ALIASES });
+    return document.toJS({ maxAliasCount: MAX_COUNT.yamlAliases });
   } catch (error) {
     // yaml throws a ReferenceError when aliases expand to more than was allowed.
     throw new WizardError('bad-profile', t`Cannot read ${cleanLine(source)}.`, {
-      why: t`The aliases (*name) expand too much. Write out the repeated parts.`,
+      why: TOO_MANY_ALIASES,
       next: [t`View the file:`, `less -N ${quote(cleanLine(source))}`],
       cause: error,
     });

@@ -1,8 +1,8 @@
 /** Changes the values in a profile's text and keeps its comments. Pure. */
 import { isDeepStrictEqual } from 'node:util';
 import { Document, isAlias, isCollection, isScalar, parseDocument } from 'yaml';
+import { MAX_BYTES } from '../base/limits.ts';
 import { isObject } from '../base/objects.ts';
-import { MAX_PROFILE_BYTES } from './read.ts';
 import type { ProfileFile } from './schema.ts';
 import { spliceYaml } from './splice.ts';
 
@@ -37,7 +37,7 @@ export function rewriteProfile(text: string, file: ProfileFile): string {
 
 function parsesTo(text: string, wanted: unknown): boolean {
   const document = parseDocument(text, { schema: 'core', logLevel: 'silent' });
-  return document.errors.length === 0 && text.length < MAX_PROFILE_BYTES && isDeepStrictEqual(document.toJS(), wanted);
+  return document.errors.length === 0 && text.length < MAX_BYTES.profile && isDeepStrictEqual(document.toJS(), wanted);
 }
 
 type Path = readonly (string | number)[];

@@ -2,6 +2,7 @@
 
 import * as z from 'zod';
 import { t } from '../base/language.ts';
+import { MAX_COUNT } from '../base/limits.ts';
 import { ca } from './ca-schema.ts';
 import {
   certificateName,
@@ -41,7 +42,7 @@ const ssh = z.strictObject({
 export const hostSchema = z.strictObject({
   name: memberName,
   address: ipAddress,
-  dnsNames: z.array(dnsName).max(32).default([]),
+  dnsNames: z.array(dnsName).max(MAX_COUNT.hostNames).default([]),
   zone: line(t`a zone name`).max(63).optional(),
   ssh: ssh.default({}),
   clientPort: port.optional(),
@@ -121,10 +122,10 @@ const certificates = z.strictObject({
     .max(36500, t`at most 36500 days`)
     .optional(),
   directory: folder.optional(),
-  extraSans: z.array(certificateName).max(64).default([]),
+  extraSans: z.array(certificateName).max(MAX_COUNT.extraNames).default([]),
   clients: z
     .array(client)
-    .max(256)
+    .max(MAX_COUNT.clients)
     .default([{ commonName: 'root' }]),
 });
 
@@ -165,7 +166,7 @@ export const profileSchema = z.strictObject({
   hosts: z
     .array(hostSchema, { error: t`a list of hosts, each with a name and an address` })
     .min(1, t`at least one host`)
-    .max(99, t`at most 99 hosts`),
+    .max(MAX_COUNT.hosts, t`at most ${MAX_COUNT.hosts} hosts`),
   etcd: etcd.prefault({}),
   ca: ca.prefault({}),
   certificates: certificates.prefault({}),

@@ -19,11 +19,12 @@ import Conf from 'conf';
 import { cleanLine } from '../base/clean.ts';
 import { asWizardError, WizardError } from '../base/errors.ts';
 import { formatStamp } from '../base/format.ts';
+import { MAX_BYTES } from '../base/limits.ts';
 import { readRegularFile, UnreadableFileError } from '../base/regular-file.ts';
 import { isOpenToOthers, isWindows } from '../base/system.ts';
 import { withAbsolutePaths, withWrittenPaths } from './local-paths.ts';
 import { PROFILE_NAME } from './names.ts';
-import { MAX_PROFILE_BYTES, type ReadProfile, readProfile } from './read.ts';
+import { type ReadProfile, readProfile } from './read.ts';
 import { rewriteProfile, writeProfile } from './rewrite.ts';
 import type { ProfileFile } from './schema.ts';
 import { refuseSecrets } from './secret-fields.ts';
@@ -41,12 +42,6 @@ import {
 // Removes the signal handlers that conf has just installed. Imports are evaluated synchronously, so no other handler
 // was added meanwhile.
 dropNewListeners();
-
-/**
- * A file above this size is not read at all. A smaller one that exceeds MAX_PROFILE_BYTES is read, and then refused by
- * the parser.
- */
-const MAX_FILE_BYTES = 64 * MAX_PROFILE_BYTES;
 
 interface ProfilePlace {
   /** The file with the text: for a linked profile, the user's own. */
@@ -182,7 +177,7 @@ export class ProfileStore {
   async text(reference: string): Promise<string> {
     const { path, stored, isLinked } = this.resolve(reference);
     try {
-      return legacyHookDecode((await readRegularFile(path, MAX_FILE_BYTES)).bytes);
+      return legacyHookDecode((await readRegularFile(path, MAX_BYTES.profile)).bytes);
     } catch (cause) {
       if (!(cause instanceof UnreadableFileError)) throw cause;
       if (cause.failure === 'missing' && isLinked) throw createBrokenLinkError(reference, path);

@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { HostFacts } from '../base/facts.ts';
 import { t } from '../base/language.ts';
+import { MAX_BYTES } from '../base/limits.ts';
 import { readRegularFile, UnreadableFileError } from '../base/regular-file.ts';
 import type { CommandIo } from '../frontends/io.ts';
 import { parseCertificate } from '../pki/certificate.ts';
@@ -16,8 +17,6 @@ import type { CaFile, FoundCa } from '../wizard/types.ts';
 
 const KUBEADM_CA_CERTIFICATE = '/etc/kubernetes/pki/etcd/ca.crt';
 const KUBEADM_CA_KEY = '/etc/kubernetes/pki/etcd/ca.key';
-/** Certificate files are smaller. Guards against a device or disk image named by mistake. */
-const MAX_BYTES = 1024 * 1024;
 
 /** The files to ask a host about. Of a "secret", the content is not read. */
 export const CA_FACTS = { files: [KUBEADM_CA_CERTIFICATE], secrets: [KUBEADM_CA_KEY] };
@@ -131,7 +130,7 @@ function openContainer(container: Buffer, password: string) {
 
 async function readIfReadable(path: string): Promise<Buffer | undefined> {
   try {
-    return (await readRegularFile(path, MAX_BYTES)).bytes;
+    return (await readRegularFile(path, MAX_BYTES.pem)).bytes;
   } catch (cause) {
     // Missing or unreadable: the later check reports it with the fix.
     if (cause instanceof UnreadableFileError) return undefined;

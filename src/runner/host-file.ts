@@ -3,12 +3,13 @@
 import { resolve } from 'node:path';
 import { legacyHookDecode } from '@exodus/bytes/encoding-lite.js';
 import { t } from '../base/language.ts';
+import { MAX_BYTES } from '../base/limits.ts';
 import { readRegularFile, UnreadableFileError } from '../base/regular-file.ts';
 import { expandHome } from '../state/paths.ts';
-import { MAX_CHARACTERS, TOO_LONG } from '../wizard/host-lists/text.ts';
+import { TOO_LONG } from '../wizard/host-lists/text.ts';
 
 /** UTF-16 takes two bytes per character. */
-const MAX_BYTES = 2 * MAX_CHARACTERS;
+const MAX_FILE_BYTES = 2 * MAX_BYTES.hostList;
 
 /**
  * Spreadsheets export Windows-1252, which has only isolated letters beyond ASCII. In any other legacy encoding they stay
@@ -24,7 +25,7 @@ function decodeHostList(bytes: Uint8Array): string {
 /** @returns the file's text, or a sentence that says why it cannot be read */
 export async function readHostFile(path: string, home?: string): Promise<{ text: string } | { problem: string }> {
   try {
-    const { bytes } = await readRegularFile(resolve(expandHome(path, home)), MAX_BYTES);
+    const { bytes } = await readRegularFile(resolve(expandHome(path, home)), MAX_FILE_BYTES);
     return { text: decodeHostList(bytes) };
   } catch (thrown) {
     if (!(thrown instanceof UnreadableFileError)) throw thrown;

@@ -7,10 +7,11 @@ import { join, win32 } from 'node:path';
 import { promisify } from 'node:util';
 import { WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
+import { MAX_BYTES } from '../base/limits.ts';
 import { readRegularFile } from '../base/regular-file.ts';
 import { sha256 } from '../base/sha256.ts';
 import { isWindows } from '../base/system.ts';
-import { download, fetchText, findChecksum, MAX_ARCHIVE_BYTES, toMirror } from '../engine/archive/download.ts';
+import { download, fetchText, findChecksum, toMirror } from '../engine/archive/download.ts';
 import { findNewestRelease } from '../engine/archive/newest-release.ts';
 import { readArchive } from '../engine/archive/read.ts';
 import { findNewestPatch } from '../etcd/release-table.ts';
@@ -90,7 +91,7 @@ export async function unpackClusterEtcdctl(
   if (process.platform !== 'linux' || usedArchive?.version !== version) return undefined;
   // The archive is in the download cache, or at the path that the profile named.
   for (const path of [join(cacheDir, 'archives', `${usedArchive.sha256}.tar.gz`), expandHome(usedArchive.source)]) {
-    const read = await readRegularFile(path, MAX_ARCHIVE_BYTES).catch(() => undefined);
+    const read = await readRegularFile(path, MAX_BYTES.archive).catch(() => undefined);
     if (read === undefined || sha256(read.bytes) !== usedArchive.sha256) continue;
     const { top } = await readArchive(read.bytes, goArch);
     const file = join(folder, 'etcd.tar.gz');

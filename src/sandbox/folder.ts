@@ -4,9 +4,11 @@
  */
 
 import { randomBytes } from 'node:crypto';
-import { lstat, readdir, readFile, rm } from 'node:fs/promises';
+import { lstat, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isAlive } from '../base/alive.ts';
+import { MAX_BYTES } from '../base/limits.ts';
+import { readUtf8 } from '../base/regular-file.ts';
 import { writeAtomic } from '../state/files.ts';
 
 /** Identifies the owner of a folder: pid and start time, because pids are reused. */
@@ -50,7 +52,7 @@ export async function removeStaleFolders(cacheDir: string): Promise<string[]> {
 async function isStale(path: string): Promise<boolean> {
   const stat = await lstat(path);
   if (!stat.isDirectory() || stat.uid !== process.getuid?.()) return false;
-  const owner = await readFile(join(path, OWNER_FILE), 'utf8').catch(() => undefined);
+  const owner = await readUtf8(join(path, OWNER_FILE), MAX_BYTES.settings).catch(() => undefined);
   const [, pid, recordedStart] = /^(\d+) (\S+)\n$/.exec(owner ?? '') ?? [];
   if (pid === undefined) return false;
   const hasStartTime = recordedStart !== '-';
@@ -60,7 +62,7 @@ async function isStale(path: string): Promise<boolean> {
 
 /** Field 22 of /proc/PID/stat (proc(5)): start time in clock ticks after boot; undefined where there is no /proc. */
 async function readStartTime(pid: number): Promise<string | undefined> {
-  const stat = await readFile(`/proc/${pid}/stat`, 'utf8').catch(() => undefined);
+  const stat = await readUtf8(`/proc/${pid}/stat`, MAX_BYTES.settings).catch(() => undefined);
   // The second field is the command's name in parentheses and may contain spaces. The text after ") " starts with
   // field 3, so field 22 has index 19.
   return stat?.slice(stat.lastIndexOf(')') + 2).split(' ')[19];

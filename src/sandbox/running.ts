@@ -1,7 +1,9 @@
 /** Finds a sandbox cluster that the `try` command runs on this computer, by its endpoints. */
-import { readdir, readFile } from 'node:fs/promises';
+import { readdir } from 'node:fs/promises';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
+import { MAX_BYTES } from '../base/limits.ts';
+import { readUtf8 } from '../base/regular-file.ts';
 import { parseEnvironmentFile } from '../etcd/environment-file.ts';
 
 export interface RunningMember {
@@ -25,7 +27,7 @@ export async function findRunningMembers(cacheDir: string, endpoints: readonly s
     const members: RunningMember[] = [];
     for (const name of await listFolder(join(parent, run))) {
       const folder = join(parent, run, name);
-      const text = await readFile(join(folder, 'etcd.conf'), 'utf8').catch(() => undefined);
+      const text = await readUtf8(join(folder, 'etcd.conf'), MAX_BYTES.settings).catch(() => undefined);
       if (text === undefined) continue;
       const settings = parseEnvironmentFile(text);
       const { ETCD_ADVERTISE_CLIENT_URLS: client, ETCD_LISTEN_CLIENT_URLS: listen } = settings;

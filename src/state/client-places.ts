@@ -9,12 +9,11 @@ import { existsSync } from 'node:fs';
 import { isAbsolute, join } from 'node:path';
 import { uniqBy } from 'es-toolkit/array/uniqBy';
 import { cleanLine } from '../base/clean.ts';
+import { MAX_BYTES } from '../base/limits.ts';
 import { readRegularFile } from '../base/regular-file.ts';
 import { inspectCertificates } from '../pki/certificate.ts';
 import type { ClientPlace } from '../plan/client-places.ts';
 import type { IssuedClient } from './client-log.ts';
-
-const MAX_CERTIFICATE_BYTES = 1024 * 1024;
 
 /** The latest first. */
 export async function findClientPlaces(log: readonly IssuedClient[]): Promise<ClientPlace[]> {
@@ -40,7 +39,7 @@ const isOnHost = (to: string): boolean => to.includes(' ') && !/[/\\]/.test(to);
 /** A recorded folder may be gone, be on the computer that the state was imported from, or hold other files by now. */
 async function hasIssuedCertificate(path: string, log: readonly IssuedClient[]): Promise<boolean> {
   try {
-    const { bytes } = await readRegularFile(path, MAX_CERTIFICATE_BYTES);
+    const { bytes } = await readRegularFile(path, MAX_BYTES.pem);
     const [leaf] = inspectCertificates(bytes.toString());
     return log.some(({ fingerprint }) => fingerprint === leaf?.fingerprint);
   } catch {

@@ -1,13 +1,15 @@
 /** Atomic file operations: an interruption leaves the old file or the new one, never a partial one. */
 
 import { randomBytes } from 'node:crypto';
-import { type Dirent, readFileSync, realpathSync, statSync } from 'node:fs';
+import type { Dirent } from 'node:fs';
 import { appendFile, chmod, mkdir, open, readdir, rename, rm, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { getErrorCode, WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
+import { MAX_BYTES } from '../base/limits.ts';
 import { parseJson } from '../base/objects.ts';
 import { quote } from '../base/quote.ts';
+import { readRegularFileSync } from '../base/regular-file.ts';
 import { syncFolder } from '../base/sync-folder.ts';
 import { isOpenToOthers } from '../base/system.ts';
 
@@ -64,16 +66,11 @@ export const readIfExists = async (path: string): Promise<string | undefined> =>
 
 function readIfExistsSync(path: string): string | undefined {
   try {
-    const stats = statSync(path, { throwIfNoEntry: false });
-    // Reading a pipe or a terminal would wait forever, and no signal could end that. /dev/null is an empty file: a
-    // masked systemd unit links to it.
-    const isDevice = stats?.isCharacterDevice() && realpathSync(path) !== '/dev/null';
-    if (stats?.isFIFO() || isDevice) throw new Error(t`It is not a regular file.`);
     // A run reads these small files some 200 times, one after another. Through the thread pool, each read waits four
     // times for a core that the SSH connections keep busy.
-    return readFileSync(path, 'utf8');
+    return readRegularFileSync(path, MAX_BYTES.state).toString();
   } catch (cause) {
-    if (getErrorCode(cause) === 'ENOENT') return undefined;
+    if (getErrorCode((cause as Error).cause) === 'ENOENT') return undefined;
     throw new WizardError('state', t`Could not read ${path}.`, {
       why: (cause as Error).message,
       next: [t`Check its permissions: ls -l ${quote(path)}`],

@@ -6,8 +6,11 @@
 import { createCipheriv, createDecipheriv, randomBytes, scrypt } from 'node:crypto';
 import { promisify } from 'node:util';
 import { gunzip, gzip } from 'node:zlib';
+import { WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
+import { MAX_BYTES } from '../base/limits.ts';
 import { isObject } from '../base/objects.ts';
+import { describeSizeLimit } from '../base/regular-file.ts';
 
 export interface PackedCluster {
   name: string;
@@ -27,7 +30,6 @@ const TAG_OFFSET = NONCE_OFFSET + 12;
 const CONTENT_OFFSET = TAG_OFFSET + 16;
 /** 128 MiB and about half a second: what OWASP recommends for scrypt. */
 const SCRYPT_COST = { N: 2 ** 17, r: 8, p: 1, maxmem: 2 ** 28 };
-export const MAX_PACKED_BYTES = 64 * 2 ** 20;
 
 const deriveKey = (passphrase: string, salt: Buffer): Promise<Buffer> =>
   promisify<string, Buffer, number, typeof SCRYPT_COST, Buffer>(scrypt)(
@@ -48,7 +50,13 @@ export async function sealCluster(cluster: PackedCluster, passphrase: string): P
   const files = Object.fromEntries(
     Object.entries(cluster.files).map(([path, bytes]) => [path, bytes.toString('base64')]),
   );
-  const content = await promisify<string, Buffer>(gzip)(JSON.stringify({ ...cluster, files }));
+  const json = JSON.stringify({ ...cluster, files });
+  // Guard: no pack is written that `openCluster` would refuse.
+  if (Buffer.byteLength(json) > MAX_BYTES.pack)
+    throw new WizardError('state', t`Cannot pack the state of ${cluster.name}.`, {
+      why: describeSizeLimit(MAX_BYTES.pack),
+    });
+  const content = await promisify<string, Buffer>(gzip)(json);
   const [salt, nonce] = [randomBytes(NONCE_OFFSET - SALT_OFFSET), randomBytes(TAG_OFFSET - NONCE_OFFSET)];
   const cipher = createCipheriv('aes-256-gcm', await deriveKey(passphrase, salt), nonce).setAAD(MARK);
   const encrypted = Buffer.concat([cipher.update(content), cipher.final()]);
@@ -81,7 +89,7 @@ export async function openCluster(bytes: Buffer, passphrase: string): Promise<Pa
     decipher.setAuthTag(bytes.subarray(TAG_OFFSET, CONTENT_OFFSET));
     const content = Buffer.concat([decipher.update(bytes.subarray(CONTENT_OFFSET)), decipher.final()]);
     const text = (
-      await promisify<Buffer, object, Buffer>(gunzip)(content, { maxOutputLength: MAX_PACKED_BYTES })
+      await promisify<Buffer, object, Buffer>(gunzip)(content, { maxOutputLength: MAX_BYTES.pack })
     ).toString();
     const packed: unknown = JSON.parse(text);
     if (!isContent(packed)) return undefined;

@@ -4,16 +4,13 @@
  * rebuilt. `vault.json` is excluded, since each computer must confirm where credentials are sent.
  */
 
-import { existsSync } from 'node:fs';
-import { readdir, readFile, stat } from 'node:fs/promises';
-import { join } from 'node:path';
 import * as z from 'zod';
 import { cleanLine, isHostile } from '../base/clean.ts';
 import { WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
+import { MAX_BYTES } from '../base/limits.ts';
 import { parseJson } from '../base/objects.ts';
 import { quote, quoteAll } from '../base/quote.ts';
-import { isWindows } from '../base/system.ts';
 import { COPY_SECRET_FORMS } from '../hosts/copy-secrets.ts';
 import { inspectCertificates } from '../pki/certificate.ts';
 import { readPkiFile } from '../pki/pki-file.ts';
@@ -39,7 +36,7 @@ import { type ClusterRecord, STATE_FORMAT } from './cluster-record.ts';
 import { installedClients } from './installed-clients.ts';
 import { assertKnownFormat } from './migrations.ts';
 import { rebuildCommand } from './rebuild-command.ts';
-import { MAX_RESPONSE_BYTES, parseCaResponse } from './requests/ca-response.ts';
+import { parseCaResponse } from './requests/ca-response.ts';
 import { renderRequestsReadme } from './requests/readme.ts';
 import { repairRevoked } from './revoked.ts';
 
@@ -262,7 +259,7 @@ const clientLine = z.object({
 
 /** What an external CA sent back, and the requests. */
 const readResponse: Sanitizer = (bytes) =>
-  bytes.length <= MAX_RESPONSE_BYTES && parseCaResponse('', bytes).problem === undefined ? bytes : undefined;
+  bytes.length <= MAX_BYTES.pem && parseCaResponse('', bytes).problem === undefined ? bytes : undefined;
 
 const INDEX = 'requests/index.json';
 const README = 'requests/README.txt';
@@ -301,6 +298,7 @@ const PACKED_FILES: readonly (readonly [RegExp, Sanitizer])[] = [
 ];
 
 const findRule = (path: string): number => PACKED_FILES.findIndex(([pattern]) => pattern.test(path));
+export const isPackedFile = (path: string): boolean => findRule(path) >= 0;
 
 /**
  * The files to pack or import, in the order in which they must be written.
@@ -310,7 +308,7 @@ const findRule = (path: string): number => PACKED_FILES.findIndex(([pattern]) =>
 export function selectFiles(files: StateFiles, cluster: string, source: string): StateFiles {
   assertKnownFormat(parseJson(files['cluster.json']?.toString() ?? ''), STATE_FORMAT, source);
   const selected: StateFiles = {};
-  const listed = Object.keys(files).filter((path) => findRule(path) >= 0);
+  const listed = Object.keys(files).filter(isPackedFile);
   for (const path of listed.sort((a, b) => findRule(a) - findRule(b))) {
     const content = sanitize(files, path, cluster, source);
     if (content !== undefined) selected[path] = Buffer.from(content);
@@ -329,22 +327,4 @@ function sanitize(files: StateFiles, path: string, cluster: string, source: stri
       cause,
     });
   }
-}
-
-/** @throws WizardError `bad-input` for a damaged file, or if there is none; `state` */
-export async function readStateFiles(folder: string, cluster: string): Promise<StateFiles> {
-  const files: StateFiles = {};
-  try {
-    const found = existsSync(folder) ? await readdir(folder, { recursive: true }) : [];
-    const paths = isWindows() ? found.map((path) => path.replaceAll('\\', '/')) : found;
-    for (const path of paths.filter((each) => findRule(each) >= 0))
-      if ((await stat(join(folder, path))).isFile()) files[path] = await readFile(join(folder, path));
-  } catch (cause) {
-    throw new WizardError('state', t`Could not read ${folder}.`, { why: (cause as Error).message, cause });
-  }
-  if (Object.keys(files).length === 0)
-    throw new WizardError('bad-input', t`This computer has no CA or records for ${cluster} to pack.`, {
-      next: [t`Export only the profile:`, `etcd-wizard profile export ${quote(cluster)} FILE`],
-    });
-  return selectFiles(files, cluster, folder);
 }

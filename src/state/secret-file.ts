@@ -1,13 +1,13 @@
 /** A secret in a file named by a flag: a password or a passphrase. */
 
-import { existsSync } from 'node:fs';
-import { open } from 'node:fs/promises';
+import { constants, existsSync } from 'node:fs';
 import { dirname, sep } from 'node:path';
 import { legacyHookDecode } from '@exodus/bytes/encoding-lite.js';
 import { WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
+import { MAX_BYTES } from '../base/limits.ts';
 import { quote } from '../base/quote.ts';
-import { explainFileError } from '../base/regular-file.ts';
+import { explainFileError, readFileOrPipe } from '../base/regular-file.ts';
 import { registerSecret } from '../base/secrets/known.ts';
 import { isOpenToOthers } from '../base/system.ts';
 import { expandHome } from './paths.ts';
@@ -29,7 +29,7 @@ export async function readSecretFile(path: string): Promise<string> {
  */
 export async function readPrivateFile(typedPath: string): Promise<string> {
   const path = expandHome(typedPath);
-  const handle = await open(path, 'r').catch((cause: unknown) => {
+  const { bytes, mode } = await readFileOrPipe(path, MAX_BYTES.secret).catch((cause: unknown) => {
     if (mayBeSecretItself(path)) {
       registerSecret(path);
       throw new WizardError('bad-input', t`The specified secret file does not exist.`, {
@@ -39,16 +39,10 @@ export async function readPrivateFile(typedPath: string): Promise<string> {
     }
     throw createFileError(path, explainFileError(cause).why, [`ls -l ${quote(path)}`]);
   });
-  try {
-    // Like ssh with private keys, refuses a file that others can read. Pipes (`<(pass …)`) are exempt.
-    const stats = await handle.stat();
-    if (stats.isDirectory()) throw createFileError(path, t`It is a directory.`);
-    if (stats.isFile() && isOpenToOthers(stats.mode))
-      throw createFileError(path, t`Other users on this computer can read it.`, [`chmod 600 ${quote(path)}`]);
-    return legacyHookDecode(await handle.readFile());
-  } finally {
-    await handle.close();
-  }
+  // Like ssh with private keys, refuses a file that others can read. Pipes (`<(pass …)`) are exempt.
+  if ((mode & constants.S_IFMT) === constants.S_IFREG && isOpenToOthers(mode))
+    throw createFileError(path, t`Other users on this computer can read it.`, [`chmod 600 ${quote(path)}`]);
+  return legacyHookDecode(bytes);
 }
 
 /** The user may have typed the secret in place of its path: it names no file, and nothing in an existing folder. */

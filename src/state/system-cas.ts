@@ -1,6 +1,6 @@
-/** The CAs that this machine trusts. */
-import { readFile } from 'node:fs/promises';
 import { getCACertificates, rootCertificates } from 'node:tls';
+import { MAX_BYTES } from '../base/limits.ts';
+import { readUtf8 } from '../base/regular-file.ts';
 
 /** In the order in which Go searches them (crypto/x509 root_linux.go and others). */
 const BUNDLES = [
@@ -19,7 +19,7 @@ export async function readSystemCas(): Promise<string> {
   if (process.platform !== 'linux') return [...getCACertificates('default'), ...getCACertificates('system')].join('\n');
   for (const path of BUNDLES) {
     try {
-      return await readFile(path, 'latin1');
+      return await readUtf8(path, MAX_BYTES.settings);
     } catch {
       // This system does not have that path.
     }

@@ -3,6 +3,7 @@
 import { isIP } from 'node:net';
 import { formatSome } from '../base/format.ts';
 import { t } from '../base/language.ts';
+import { MAX_COUNT } from '../base/limits.ts';
 import { isDnsName, MEMBER_NAME } from '../profile/names.ts';
 import { distinguishEntries, withDistinctName } from './host-lists/distinct-names.ts';
 import { joinNotes } from './host-lists/notes.ts';
@@ -14,7 +15,6 @@ import {
   fail,
   findClash,
   isZone,
-  MAX_HOSTS,
   NAME_EXPECTED,
   pickFreeName,
   type Result,
@@ -183,7 +183,8 @@ function toHostAnswer(
   resolved: ResolvedNames,
   inheritedUser: string | undefined,
 ): Result<HostAnswer> {
-  if (hosts.length >= MAX_HOSTS) return fail(t`More than ${MAX_HOSTS} hosts; etcd works best with 3, 5 or 7.`);
+  if (hosts.length >= MAX_COUNT.hosts)
+    return fail(t`More than ${MAX_COUNT.hosts} hosts; etcd works best with 3, 5 or 7.`);
   if (name !== undefined && !MEMBER_NAME.test(name)) return fail(NAME_EXPECTED);
   if (zone !== undefined && !isZone(zone)) return fail(ZONE_EXPECTED);
   const problem = validateSsh(ssh);

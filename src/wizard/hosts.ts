@@ -8,8 +8,6 @@ import type { ProfileFile } from '../profile/schema.ts';
 import { trimAddress } from './host-lists/words.ts';
 import type { HostAnswer, HostField } from './types.ts';
 
-export const MAX_HOSTS = 99;
-
 /** A value or an error message. After a failure with an unresolved DNS name, the caller resolves it and tries again. */
 export type Result<T> = { ok: true; value: T } | { ok: false; message: string; unresolvedName?: string };
 export const succeed = <T>(value: T): Result<T> => ({ ok: true, value });

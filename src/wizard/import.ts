@@ -1,6 +1,7 @@
 /** Imports hosts that this computer knows: from SSH's files, /etc/hosts and its neighbors in the network. */
 import { t } from '../base/language.ts';
-import { findClash, MAX_HOSTS, pickFreeName, validateAddress } from './hosts.ts';
+import { MAX_COUNT } from '../base/limits.ts';
+import { findClash, pickFreeName, validateAddress } from './hosts.ts';
 import type { HostAnswer } from './types.ts';
 
 export interface ImportableHost {
@@ -64,7 +65,8 @@ export function importHosts(
   for (const each of chosen) {
     const needsNewName = each.name === '' || hosts.some(({ name }) => name.toLowerCase() === each.name.toLowerCase());
     const host: HostAnswer = needsNewName ? { ...each, name: pickFreeName(hosts), isUnnamed: true } : each;
-    const problem = hosts.length >= MAX_HOSTS ? t`You can add at most ${MAX_HOSTS} hosts.` : findClash(host, hosts);
+    const problem =
+      hosts.length >= MAX_COUNT.hosts ? t`You can add at most ${MAX_COUNT.hosts} hosts.` : findClash(host, hosts);
     if (problem === undefined) hosts.push(host);
     else refused.push(problem);
   }

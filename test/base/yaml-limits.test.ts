@@ -17,6 +17,7 @@ it.each([
   ['lists', 502, '['.repeat(502) + ']'.repeat(502), true],
   ['fields', 502, `${Array.from({ length: 502 }, (_, level) => `${' '.repeat(level)}a:`).join('\n')} 1`, true],
   ['fields beside each other', 502, Array.from({ length: 502 }, (_, index) => `a${index}: 1`).join('\n'), false],
+  ['items', 120_000, `${'- '.repeat(120_000)}a\nb`, true],
   ['documents', 2, `a: 1\n---\n${'['.repeat(502)}${']'.repeat(502)}`, true],
 ])('%s in %i levels are nested too deeply: %#', (_what, _count, text, expected) => {
   expect(isNestedTooDeeply(text)).toBe(expected);

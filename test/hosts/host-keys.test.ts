@@ -172,7 +172,7 @@ describe('a host key', () => {
     await expect(keys.verify(target, mine)).rejects.toMatchObject({
       code: 'state',
       message: `Cannot read the known host keys in ${home}/known_hosts.`,
-      why: expect.stringMatching(/^EISDIR/),
+      why: expect.stringMatching(/^It is a folder/),
       next: [`ls -l ${home}/known_hosts`],
     });
     writeFileSync(join(own, '..'), 'a file in the place of the folder');

@@ -82,7 +82,7 @@ describe.skipIf(MISSING !== undefined)('SSH login', () => {
         (path) => writeFileSync(path, '-----BEGIN OPENSSH PRIVATE KEY-----\nAAAA\n-----END OPENSSH PRIVATE KEY-----\n'),
         /not a usable key/,
       ],
-      ['a folder', (path) => mkdirSync(path), /EISDIR|directory/],
+      ['a folder', (path) => mkdirSync(path), /It is a folder/],
       ['not a key file', (path) => writeFileSync(path, 'hello\n'), /not a usable key/],
       [
         'a public key without its private key',

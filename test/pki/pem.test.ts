@@ -6,7 +6,7 @@ const BEGIN = '-----BEGIN KEY-----';
 const last = (command: string) => ({ next: [expect.any(String), command] });
 
 it.each<[string, string, object?, string?]>([
-  ['This is too large to be a key: 1025 kB.', '#'.repeat(2 ** 20 + 1), { why: 'The limit is 1024 kB.' }],
+  ['This is too large to be a key: 1025 kB.', '#'.repeat(2 ** 20 + 1), { why: 'The limit is 1 MiB.' }],
   [
     'The KEY that starts on line 2 has no END line.',
     `\n${BEGIN}\nAAAA\n${BEGIN}`,

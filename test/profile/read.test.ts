@@ -246,7 +246,7 @@ describe('file that is not a profile', () => {
       'lab.yaml is not valid YAML.',
       /line 1, "a:1": a field name .* a colon and a space\nline 3, \(hidden.*: a field name .* a colon/,
     ],
-    ['more than a megabyte', `# ${'x'.repeat(1_000_001)}\n`, 'lab.yaml is too large to be a profile.', /1000 kB/],
+    ['more than a megabyte', `# ${'x'.repeat(2 ** 20)}\n`, 'lab.yaml is too large to be a profile.', /1 MiB/],
     ['endless nesting', `a: ${'['.repeat(100_000)}`, /lab\.yaml (is|cannot)/, /./],
     ['nested too deeply', `a: ${'['.repeat(200)}${']'.repeat(200)}`, 'lab.yaml is nested too deeply.', /line 1/],
     [

@@ -104,7 +104,7 @@ describe('ProfileStore.load', () => {
     ['an empty file', '', /is empty/],
     ['a list', '- 1\n', /a problem/],
     ['bytes', Buffer.from([0x7f, 0x45, 0x4c, 0x46, 0, 1, 2]), /not a text file/],
-    ['more than a megabyte', 'x'.repeat(1_000_001), /too large/],
+    ['more than a megabyte', 'x'.repeat(2 ** 20 + 1), /^Could not read /],
     ['another cluster’s profile', TEXT.replace('name: lab', 'name: other'), /a different name/],
   ])('reports %s and leaves it unchanged', async (_title, content, message) => {
     const path = saveText('lab', content);

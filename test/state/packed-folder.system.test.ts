@@ -2,7 +2,7 @@
 import type * as Files from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it, vi } from 'vitest';
-import { readStateFiles } from '../../src/state/packed-files.ts';
+import { readStateFiles } from '../../src/state/read-state-files.ts';
 import { pretendPlatform } from '../setup/platform.ts';
 
 vi.mock('node:fs/promises', async (load) => {

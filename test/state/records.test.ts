@@ -6,7 +6,7 @@ import type { WizardError } from '../../src/base/errors.ts';
 import { createCsr } from '../../src/pki/leaf.ts';
 import type { ControllerState, Resolved, RestoreRecord } from '../../src/plan/controller-state.ts';
 import { ClusterState } from '../../src/state/cluster.ts';
-import { readStateFiles } from '../../src/state/packed-files.ts';
+import { readStateFiles } from '../../src/state/read-state-files.ts';
 import { createFolder } from '../create-folder.ts';
 import { leafSpec, makeCertificate, rootSpec } from '../pki/certificates.ts';
 
@@ -82,7 +82,7 @@ describe('the record', () => {
 });
 
 it.each<[string, 'file' | 'folder', () => Promise<unknown>, string, string[]]>([
-  ['issued.json', 'folder', () => state.issued(), 'EISDIR', ['Check its permissions: ls -l PATH']],
+  ['issued.json', 'folder', () => state.issued(), 'It is a folder, not a file.', ['Check its permissions: ls -l PATH']],
   ['clients', 'file', () => state.clients.list(), 'ENOTDIR', []],
   ['requests', 'file', () => state.requests.signature(), 'ENOTDIR', []],
   ['other', 'file', () => readStateFiles(at('other'), 'lab'), 'ENOTDIR', []],

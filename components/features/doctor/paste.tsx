@@ -4,6 +4,7 @@ import { type ReactNode, useEffect, useRef, useState } from 'react';
 import { cleanLine } from '../../../src/base/clean.ts';
 import { formatCount } from '../../../src/base/format.ts';
 import { t } from '../../../src/base/language.ts';
+import { MAX_COUNT } from '../../../src/base/limits.ts';
 import { useWindowSize } from '../../../src/terminal/ink.ts';
 import { take } from '../../../src/terminal/width.ts';
 import { KEYS } from '../../common-keys.ts';
@@ -39,8 +40,7 @@ const PASTE_PAUSE_MS = 90;
 const MAX_EDITED = 500;
 /** Only the last lines of the text are shown. */
 const SHOWN_LINES = 6;
-/** Limit of the input in characters. Longer logs can be read from a file or a pipe. */
-const MAX_CHARACTERS = 8_000_000;
+const TOO_LONG = t`This text is too long: the limit is ${MAX_COUNT.pastedCharacters / 1e6} million characters. Clear it and paste a part, or save it as a file for doctor --explain.`;
 
 /**
  * Matches input that is a whole path or command line, and so replaces the suggested answer. A single typed character or
@@ -69,7 +69,9 @@ export function DoctorPaste({
   // Runs for `PASTE_PAUSE_MS` after Enter, and then submits the text.
   const submitTimer = useRef<NodeJS.Timeout>(undefined);
   const setText = (next: { pasted: string; typed: string }) => {
-    latestText.current = { ...next, pasted: next.pasted.slice(0, MAX_CHARACTERS) };
+    // A refused text only needs to stay too long, until it is cleared.
+    if (isTooLong(latestText.current) && isTooLong(next)) return;
+    latestText.current = next;
     setPasted(latestText.current.pasted);
     setTyped(latestText.current.typed);
   };
@@ -101,17 +103,20 @@ export function DoctorPaste({
   });
   useEffect(() => () => clearTimeout(submitTimer.current), []);
   const isEmpty = joinText(pasted, typed).trim() === '';
+  const isRefused = isTooLong({ pasted, typed });
+  const shownProblem = isRefused ? TOO_LONG : problem;
   // These keys take precedence over those of the field, which would clear only its own line.
   useBindings(
     [
       {
         keys: ['enter'],
-        hint: isEmpty && !mayBeEmpty ? undefined : verb,
+        hint: isRefused || (isEmpty && !mayBeEmpty) ? undefined : verb,
         help: verb,
         run: () => {
           clearTimeout(submitTimer.current);
           submitTimer.current = setTimeout(() => {
             submitTimer.current = undefined;
+            if (isTooLong(latestText.current)) return;
             if (mayBeEmpty || getWholeText().trim() !== '') onSubmit(getWholeText());
           }, PASTE_PAUSE_MS);
         },
@@ -121,7 +126,7 @@ export function DoctorPaste({
     ],
     { level: LEVEL.widget },
   );
-  const lines = pasted === '' ? [] : pasted.replace(/\n+$/, '').split('\n');
+  const lines = pasted === '' || isRefused ? [] : pasted.replace(/\n+$/, '').split('\n');
   const shownLines = lines.slice(-SHOWN_LINES);
   const characterCount = joinText(pasted, typed).length.toLocaleString('en').replaceAll(',', ' ');
   return (
@@ -130,7 +135,7 @@ export function DoctorPaste({
       body={[
         paragraph(why, columns - 2, { indent: 1, role: 'dim' }),
         BLANK,
-        problem !== undefined && [notice('bad', cleanLine(problem), columns - 2), BLANK],
+        shownProblem !== undefined && [notice('bad', cleanLine(shownProblem), columns - 2), BLANK],
         lines.length > shownLines.length &&
           line('   ', dim(t`… ${formatCount(lines.length - shownLines.length, 'line')} above`)),
         // Log lines are long; their beginning identifies them.
@@ -147,6 +152,9 @@ export function DoctorPaste({
     />
   );
 }
+
+const isTooLong = ({ pasted, typed }: { pasted: string; typed: string }): boolean =>
+  pasted.length + typed.length > MAX_COUNT.pastedCharacters;
 
 /** Text after a paste starts on a new line. */
 const joinText = (before: string, after: string): string =>

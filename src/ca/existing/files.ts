@@ -4,7 +4,9 @@ import { resolve } from 'node:path';
 import { cleanLine } from '../../base/clean.ts';
 import { asWizardError, WizardError } from '../../base/errors.ts';
 import { fillScript } from '../../base/fill-script.ts';
+import { formatBytes } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
+import { MAX_BYTES } from '../../base/limits.ts';
 import { quotePath } from '../../base/quote.ts';
 import { type ReadFailure, readRegularFile, UnreadableFileError } from '../../base/regular-file.ts';
 import type { Transport } from '../../hosts/transport.ts';
@@ -31,9 +33,6 @@ export interface CaFile {
   /** The path is not from a profile: the user typed it, or it was found next to the members' files. */
   isUnsaved?: boolean;
 }
-
-/** Size limit of a CA file: four times a system's whole bundle of CAs. */
-const MAX_BYTES = 1024 * 1024;
 
 /** "ca.crt", "/etc/kubernetes/pki/etcd/ca.crt on pi1". */
 export const formatFileName = ({ path, host }: Pick<CaFile, 'path' | 'host'>): string =>
@@ -77,7 +76,7 @@ const FAILURES = {
   ],
   forbidden: ['ca-file-unreadable', t`is not readable`, [t`Check its owner and permissions:`, 'ls -l FILE']],
   empty: ['ca-file-empty', t`is empty`, [t`Restore it from a backup, or create it again.`]],
-  huge: ['ca-file-huge', t`is larger than ${MAX_BYTES / 1024} kB`, [t`Check the file type:`, 'file FILE']],
+  huge: ['ca-file-huge', t`is larger than ${formatBytes(MAX_BYTES.pem)}`, [t`Check the file type:`, 'file FILE']],
 } as const satisfies Partial<Record<ReadFailure | 'empty', readonly [string, string, readonly string[]]>>;
 
 function createReadError(file: CaFile, failure: keyof typeof FAILURES): CaFileError {
@@ -107,7 +106,7 @@ export async function readCaFile(file: CaFile, options: CaReadOptions): Promise<
 
 async function readLocalFile(file: CaFile, { environment }: CaReadOptions): Promise<Buffer> {
   try {
-    return (await readRegularFile(resolve(expandHome(file.path, environment.HOME || undefined)), MAX_BYTES)).bytes;
+    return (await readRegularFile(resolve(expandHome(file.path, environment.HOME || undefined)), MAX_BYTES.pem)).bytes;
   } catch (cause) {
     if (!(cause instanceof UnreadableFileError)) throw cause;
     if (cause.failure !== 'failed') throw createReadError(file, cause.failure);
@@ -120,7 +119,7 @@ async function readLocalFile(file: CaFile, { environment }: CaReadOptions): Prom
 }
 
 /** The path is read from standard input; the exit status says why the file cannot be read. */
-const READ_SCRIPT = fillScript(readTemplate, { MAX_BYTES });
+const READ_SCRIPT = fillScript(readTemplate, { MAX_BYTES: MAX_BYTES.pem });
 const FAILURES_BY_EXIT_STATUS: Readonly<Record<number, keyof typeof FAILURES>> = {
   41: 'folder',
   42: 'missing',

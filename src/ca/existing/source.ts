@@ -1,10 +1,11 @@
 /** An existing CA, with or without its key, in files on this machine or on a member. Its key is never written anywhere. */
 
-import { readFile } from 'node:fs/promises';
 import { cleanLine } from '../../base/clean.ts';
 import { WizardError } from '../../base/errors.ts';
 import { formatCount } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
+import { MAX_BYTES } from '../../base/limits.ts';
+import { readUtf8 } from '../../base/regular-file.ts';
 import { DAY_MS, formatDay } from '../../base/time.ts';
 import { createIntermediate } from '../../pki/ca.ts';
 import { inspectCertificate, parseCertificates, toCertificatePem } from '../../pki/certificate.ts';
@@ -226,7 +227,7 @@ async function withPackedCopies(
   const trusted = await state.cas.read('client');
   if (trusted === undefined) return withCopies;
   const listKeys = (pem: string) => parseCertificates(pem).map(({ info }) => info.publicKey);
-  const keys = listKeys(await readFile(certFile, 'utf8'));
+  const keys = listKeys(await readUtf8(certFile, MAX_BYTES.pem));
   return listKeys(trusted.certificatePem).some((key) => keys.includes(key)) ? withCopies : existing;
 }
 

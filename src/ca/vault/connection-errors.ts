@@ -4,7 +4,9 @@ import type { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import { connect } from 'node:tls';
 import { cleanLine } from '../../base/clean.ts';
+import { formatBytes } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
+import { MAX_BYTES } from '../../base/limits.ts';
 import { formatLookup, listMissingPermissions } from '../../base/system.ts';
 import { formatMoment } from '../../base/time.ts';
 import { getPort } from '../../etcd/members.ts';
@@ -27,7 +29,11 @@ export async function toConnectionError(error: unknown, url: URL, caFile?: strin
   const { code = '', reason, message: text } = toDialError(error);
   const message = cleanLine(text.split('\n')[0] ?? '');
   // ERR_TOO_LARGE and ERR_NO_ANSWER come from http-request.ts, and HPE_… from Node's HTTP parser.
-  if (code === 'ERR_TOO_LARGE') return createNotVaultError(url, t`It sends an endless response.`);
+  if (code === 'ERR_TOO_LARGE')
+    return createNotVaultError(
+      url,
+      t`It sends an endless response: the limit is ${formatBytes(MAX_BYTES.vaultReply)}.`,
+    );
   if (code === 'ERR_NO_ANSWER')
     return new VaultError('timeout', t`Vault at ${url.origin} accepts the connection but is not responding.`, {
       why: t`Vault is overloaded or waiting on its storage, or a proxy in front of it cannot reach it.`,

@@ -7,6 +7,7 @@ import { cleanLine } from '../../base/clean.ts';
 import { WizardError } from '../../base/errors.ts';
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
+import { MAX_BYTES } from '../../base/limits.ts';
 import { quote } from '../../base/quote.ts';
 import { type RegularFile, readRegularFile, UnreadableFileError } from '../../base/regular-file.ts';
 import { isOpenToOthers } from '../../base/system.ts';
@@ -80,16 +81,13 @@ export async function promptCredential(
   return { value: value.trim() };
 }
 
-/** Tokens have up to a few hundred characters. */
-const MAX_TOKEN_FILE = 64 * 1024;
-
 /** The file that `vault login` writes. */
 async function readTokenFile(path: string): Promise<Credential | undefined> {
   const createFileError = (why: string, next: string[]) =>
     new VaultError('token-file', t`Cannot use the token file ${path}.`, { why, next });
   let file: RegularFile;
   try {
-    file = await readRegularFile(path, MAX_TOKEN_FILE);
+    file = await readRegularFile(path, MAX_BYTES.secret);
   } catch (cause) {
     if (!(cause instanceof UnreadableFileError)) throw cause;
     if (cause.failure === 'missing') return undefined;

@@ -3,13 +3,11 @@
 import { type Agent, request as httpRequest, type IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import { t } from '../../base/language.ts';
+import { MAX_BYTES } from '../../base/limits.ts';
 import { isObject, parseJson } from '../../base/objects.ts';
 import { createNotVaultError } from './connection-errors.ts';
 import { type RequestContext, VaultError } from './errors.ts';
 import { getStrings, type VaultResponse } from './response.ts';
-
-/** Far above any expected response. */
-const MAX_BYTES = 4 * 1024 * 1024;
 
 /** Milliseconds: for connecting, and for the request after that. */
 export interface VaultTimeouts {
@@ -78,7 +76,7 @@ export function sendRequest(
       let size = 0;
       incoming.on('data', (chunk: Buffer) => {
         size += chunk.length;
-        if (size > MAX_BYTES) return fail({ code: 'ERR_TOO_LARGE' });
+        if (size > MAX_BYTES.vaultReply) return fail({ code: 'ERR_TOO_LARGE' });
         chunks.push(chunk);
       });
       incoming.once('error', fail);

@@ -1,15 +1,13 @@
 /** CAs that Vault’s own certificate is verified with, where the profile names them. */
 
 import { t } from '../../base/language.ts';
+import { MAX_BYTES } from '../../base/limits.ts';
 import { explainFileError, readRegularFile } from '../../base/regular-file.ts';
 import { formatDay } from '../../base/time.ts';
 import { type Certificate, parseCertificates, toCertificatePem } from '../../pki/certificate.ts';
 import { getValidity } from '../../pki/expiry.ts';
 import { expandHome } from '../../state/paths.ts';
 import { VaultError } from './errors.ts';
-
-/** A system bundle has about 250 kB. */
-const MAX_BYTES = 1 << 20;
 
 /**
  * Reads `ca.vault.caFile`; only its CAs are trusted then, as with VAULT_CACERT of the `vault` command.
@@ -26,7 +24,7 @@ export async function readTrustedCas(path: string, now: number): Promise<string[
     });
   let certificates: Certificate[];
   try {
-    certificates = parseCertificates((await readRegularFile(expandHome(path), MAX_BYTES)).bytes.toString('utf8'));
+    certificates = parseCertificates((await readRegularFile(expandHome(path), MAX_BYTES.pem)).bytes.toString('utf8'));
   } catch (cause) {
     const { why, next } = explainFileError(cause);
     throw createFileError(why, next, cause);

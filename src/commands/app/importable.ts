@@ -3,7 +3,6 @@
  * selection.
  */
 
-import { readFile } from 'node:fs/promises';
 import { isIP } from 'node:net';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
@@ -11,6 +10,8 @@ import pLimit from 'p-limit';
 import { cleanLine } from '../../base/clean.ts';
 import { asWizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
+import { MAX_BYTES } from '../../base/limits.ts';
+import { readUtf8, type UnreadableFileError } from '../../base/regular-file.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { listPlainNames, parseKnownHosts } from '../../hosts/known-hosts.ts';
 import { resolveAddresses } from '../../hosts/resolve.ts';
@@ -114,8 +115,8 @@ async function readKnownHosts(files: readonly string[]): Promise<ImportableHosts
   const knownHosts: KnownHosts = { byAddress: new Map(), withoutAddress: new Set(), hashed: 0 };
   const warnings: string[] = [];
   for (const file of files) {
-    const text = await readFile(file, 'utf8').catch((error: NodeJS.ErrnoException) => {
-      if (error.code !== 'ENOENT' && error.code !== 'ENOTDIR') warnings.push(cleanLine(error.message));
+    const text = await readUtf8(file, MAX_BYTES.settings).catch((error: UnreadableFileError) => {
+      if (error.failure !== 'missing') warnings.push(cleanLine(`${file}: ${error.message}`));
       return '';
     });
     for (const entry of parseKnownHosts(text, file)) addEntry(knownHosts, entry);

@@ -4,11 +4,12 @@
  */
 
 import { execFile } from 'node:child_process';
-import { readFile } from 'node:fs/promises';
 import { isIPv4 } from 'node:net';
 import { hostname, networkInterfaces } from 'node:os';
 import { join } from 'node:path';
 import { t } from '../../base/language.ts';
+import { MAX_BYTES } from '../../base/limits.ts';
+import { readUtf8 } from '../../base/regular-file.ts';
 import { splitLines } from '../../base/system.ts';
 import { listOwnAddresses } from '../../hosts/own-addresses.ts';
 import { isDnsName, MEMBER_NAME } from '../../profile/names.ts';
@@ -80,15 +81,15 @@ export function parseNeighbours(text: string): ImportableHost[] {
 }
 
 const readHostsFile = ({ SystemRoot = 'C:\\Windows' }: NodeJS.ProcessEnv): Promise<string> =>
-  readFile(
+  readUtf8(
     process.platform === 'win32' ? join(SystemRoot, 'System32\\drivers\\etc\\hosts') : '/etc/hosts',
-    'utf8',
+    MAX_BYTES.settings,
   ).catch(() => '');
 
 /** Reads the system's ARP table. Nothing is sent to the network. */
 const readNeighbours = (): Promise<string> =>
   process.platform === 'linux'
-    ? readFile('/proc/net/arp', 'utf8').catch(() => '')
+    ? readUtf8('/proc/net/arp', MAX_BYTES.settings).catch(() => '')
     : new Promise((resolve) => {
         // -n: without asking the DNS server for names; Windows never does.
         execFile('arp', [process.platform === 'win32' ? '-a' : '-an'], { timeout: 3000 }, (_error, stdout) =>

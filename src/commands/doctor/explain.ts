@@ -5,9 +5,11 @@ import { stat } from 'node:fs/promises';
 import { addAbortSignal, Readable } from 'node:stream';
 import { legacyHookDecode } from '@exodus/bytes/encoding-lite.js';
 import { cleanLine } from '../../base/clean.ts';
-import { asWizardError, WizardError } from '../../base/errors.ts';
+import { getErrorCode, WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
+import { MAX_BYTES } from '../../base/limits.ts';
 import { quote } from '../../base/quote.ts';
+import { explainFileError, limitStream } from '../../base/regular-file.ts';
 import type { Evidence } from '../../doctor/evidence.ts';
 import { explainStream, explainText } from '../../doctor/explain-text.ts';
 import type { Diagnosis } from '../../doctor/types.ts';
@@ -87,24 +89,14 @@ function isFile(text: string): Promise<boolean> {
 
 async function* readInput(stream: Readable, signal: AbortSignal, path?: string): AsyncIterable<Buffer> {
   try {
-    yield* addAbortSignal(signal, stream) as AsyncIterable<Buffer>;
+    yield* limitStream(addAbortSignal(signal, stream), MAX_BYTES.log);
   } catch (cause) {
     if (signal.aborted) throw new WizardError('interrupted', 'Interrupted.', { cause });
-    throw path === undefined ? cause : toUnreadableError(path, cause);
+    const deniedNext = `sudo cat ${quote(path ?? '')} | etcd-wizard doctor --explain -`;
+    throw new WizardError('bad-input', t`Cannot read ${cleanLine(path ?? t`Standard input`)}.`, {
+      why: explainFileError(cause).why,
+      next: path === undefined ? [] : [getErrorCode(cause) === 'EACCES' ? deniedNext : `ls -l ${quote(path)}`],
+      cause,
+    });
   }
-}
-
-const REASONS_BY_CODE: Record<string, string> = {
-  ENOENT: t`The file does not exist.`,
-  EACCES: t`You do not have permission to read it.`,
-  EISDIR: t`It is a directory.`,
-};
-
-function toUnreadableError(path: string, thrown: unknown): WizardError {
-  const code = thrown instanceof Error && 'code' in thrown ? String(thrown.code) : '';
-  return new WizardError('bad-input', t`Cannot read ${cleanLine(path)}.`, {
-    why: REASONS_BY_CODE[code] ?? t`System error: ${code === '' ? asWizardError(thrown).message : code}.`,
-    next: code === 'EACCES' ? [`sudo cat ${quote(path)} | etcd-wizard doctor --explain -`] : [`ls -l ${quote(path)}`],
-    cause: thrown,
-  });
 }

@@ -4,9 +4,10 @@ import { legacyHookDecode } from '@exodus/bytes/encoding-lite.js';
 import { clean, cleanLine } from '../../base/clean.ts';
 import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
+import { MAX_BYTES } from '../../base/limits.ts';
 import { isObject } from '../../base/objects.ts';
 import { quote } from '../../base/quote.ts';
-import { readRegularFile, UnreadableFileError } from '../../base/regular-file.ts';
+import { readRegularFile, readStream, UnreadableFileError } from '../../base/regular-file.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { formatValue } from '../../profile/format-value.ts';
 import { readUntrustedYaml } from '../../profile/read.ts';
@@ -29,9 +30,6 @@ export interface NewOptions extends AccessOptions {
   /** Answers from flags, which override the file. */
   given: Record<string, unknown>;
 }
-
-/** 99 hosts with all settings take about 60 kB. */
-const MAX_BYTES = 1_000_000;
 
 /**
  * Fills in the wizard's questions from the file and the flags, up to the first one without an answer.
@@ -115,7 +113,7 @@ const formatSource = (path: string): string => (path === '-' ? t`Standard input`
 /** @throws WizardError `bad-input` */
 async function readAnswersFile(io: CommandIo, path: string): Promise<Record<string, unknown>> {
   const source = formatSource(path);
-  const text = path === '-' ? await readStdin(io.stdin) : await readFileText(path, source);
+  const text = await readText(io, path);
   // An empty file: all questions take their defaults.
   if (text.split('\n').every((line) => /^\s*(#.*)?$/.test(line))) return {};
   const value = readUntrustedYaml(text, source, 'answers');
@@ -131,31 +129,18 @@ async function readAnswersFile(io: CommandIo, path: string): Promise<Record<stri
   });
 }
 
-async function readFileText(path: string, source: string): Promise<string> {
+async function readText({ stdin }: CommandIo, path: string): Promise<string> {
   try {
-    return legacyHookDecode((await readRegularFile(path, MAX_BYTES)).bytes);
+    const limit = MAX_BYTES.profile;
+    return legacyHookDecode(path === '-' ? await readStream(stdin, limit) : (await readRegularFile(path, limit)).bytes);
   } catch (thrown) {
     if (!(thrown instanceof UnreadableFileError)) throw thrown;
-    throw new WizardError('bad-input', t`Cannot read ${source}.`, {
+    throw new WizardError('bad-input', t`Cannot read ${formatSource(path)}.`, {
       why: thrown.message,
       next: [t`Specify an answers file. To list the questions:`, 'etcd-wizard new --help'],
       cause: thrown,
     });
   }
-}
-
-async function readStdin(stdin: AsyncIterable<Buffer | string>): Promise<string> {
-  const chunks: Buffer[] = [];
-  let bytes = 0;
-  for await (const chunk of stdin) {
-    chunks.push(Buffer.from(chunk));
-    bytes += chunk.length;
-    if (bytes > MAX_BYTES)
-      throw new WizardError('bad-input', t`The answers on standard input are too large.`, {
-        why: t`The limit is ${MAX_BYTES / 1000} kB.`,
-      });
-  }
-  return legacyHookDecode(Buffer.concat(chunks));
 }
 
 /** For a run without a terminal and without --yes. @returns the error to throw */

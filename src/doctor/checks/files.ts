@@ -1,7 +1,9 @@
 /** Certificate and key files, checked as Go's tls.X509KeyPair and etcd's NewCertPool read them. */
 
 import { uniq } from 'es-toolkit/array/uniq';
+import { formatBytes } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
+import { MAX_BYTES } from '../../base/limits.ts';
 import { compareVersions } from '../../etcd/versions.ts';
 import { ifContainer, type Observation, type Remedy, type Verdict } from '../causes/types.ts';
 import type { Evidence, FileEvidence, FileRole, MemberEvidence } from '../evidence.ts';
@@ -241,7 +243,7 @@ const FORMS: Record<NonNullable<FileEvidence['form']>, string> = {
   empty: t`is empty`,
   none: t`is text without a PEM block`,
   binary: t`is binary, not PEM`,
-  oversized: t`is larger than 1 MB, too large for a certificate or key`,
+  oversized: t`is larger than ${formatBytes(MAX_BYTES.pem)}, too large for a certificate or key`,
 };
 const formatDamage = ({ damage }: FileEvidence): string => (damage === undefined ? '' : `: ${damage}`);
 const formatForm = (file: FileEvidence): string => `${FORMS[file.form ?? 'none']}${formatDamage(file)}`;

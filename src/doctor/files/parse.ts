@@ -2,6 +2,7 @@
 
 import { createPrivateKey, type KeyObject } from 'node:crypto';
 import { t } from '../../base/language.ts';
+import { MAX_BYTES } from '../../base/limits.ts';
 import { getKeyAlgorithm, parseCertificate } from '../../pki/certificate.ts';
 import { parseCrl } from '../../pki/crl.ts';
 import { readSequence, TAG } from '../../pki/der-reader.ts';
@@ -15,8 +16,6 @@ import { describeBlockDamage, describePemDamage, describeTextDamage } from './da
 
 export type FileMetadata = Pick<FileEvidence, 'path' | 'mode' | 'owner' | 'group' | 'modifiedAt' | 'denied'>;
 
-/** Larger than a system's bundle of trusted CAs. */
-export const MAX_FILE_BYTES = 1024 * 1024;
 const MAX_CERTIFICATES = 500;
 
 /** Evidence for a missing file, or one that could not be read. */
@@ -34,7 +33,7 @@ export const buildAbsentFileEvidence = (metadata: FileMetadata, unreadable?: str
  */
 export function buildFileEvidence(bytes: Buffer, metadata: FileMetadata): FileEvidence {
   const evidence: FileEvidence = { ...metadata, exists: true, certificates: [] };
-  if (bytes.length > MAX_FILE_BYTES) return { ...evidence, form: 'oversized' };
+  if (bytes.length > MAX_BYTES.pem) return { ...evidence, form: 'oversized' };
   const text = bytes.toString('latin1');
   if (text.trim() === '') return { ...evidence, form: 'empty' };
   if (text.includes('-----BEGIN ')) return { ...evidence, form: 'pem', ...readPemFile(text) };

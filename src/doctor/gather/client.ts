@@ -1,11 +1,12 @@
 /** Reads this computer's CA, certificate and key, and the variables that affect etcdctl. */
 
-import { readFile, stat } from 'node:fs/promises';
+import { stat } from 'node:fs/promises';
 import { userInfo } from 'node:os';
 import { t } from '../../base/language.ts';
-import { readRegularFile, UnreadableFileError } from '../../base/regular-file.ts';
+import { MAX_BYTES } from '../../base/limits.ts';
+import { readRegularFile, readUtf8, UnreadableFileError } from '../../base/regular-file.ts';
 import type { ClientEvidence, FileEvidence } from '../evidence.ts';
-import { buildAbsentFileEvidence, buildFileEvidence, MAX_FILE_BYTES } from '../files/parse.ts';
+import { buildAbsentFileEvidence, buildFileEvidence } from '../files/parse.ts';
 
 /** The PEM texts with which the doctor connects. They may be empty or invalid. */
 export interface DialCredentials {
@@ -70,11 +71,13 @@ async function readCredentialFile(
 export async function readLocalFile(path: string): Promise<{ evidence: FileEvidence; text: string }> {
   const metadata = { path, ...(await readMetadata(path)) };
   try {
-    const { bytes } = await readRegularFile(path, MAX_FILE_BYTES);
+    const { bytes } = await readRegularFile(path, MAX_BYTES.pem);
     return { evidence: buildFileEvidence(bytes, metadata), text: bytes.toString('latin1') };
   } catch (error) {
     if (!(error instanceof UnreadableFileError)) throw error;
     const { failure, message } = error;
+    if (failure === 'huge')
+      return { evidence: { ...metadata, exists: true, certificates: [], form: 'oversized' }, text: '' };
     const absent = buildAbsentFileEvidence(metadata, failure === 'missing' ? undefined : message);
     return { evidence: failure === 'folder' ? { ...absent, damage: t`it is a directory` } : absent, text: '' };
   }
@@ -88,7 +91,7 @@ async function readMetadata(path: string): Promise<Pick<FileEvidence, 'mode' | '
 
 async function findOwner(uid: number): Promise<string> {
   if (uid === userInfo().uid) return userInfo().username;
-  const users = await readFile('/etc/passwd', 'utf8').catch(() => '');
+  const users = await readUtf8('/etc/passwd', MAX_BYTES.settings).catch(() => '');
   const line = users.split('\n').find((each) => each.split(':')[2] === String(uid));
   return line?.split(':')[0] ?? String(uid);
 }

@@ -3,10 +3,12 @@
  * Everything is in the user's own folder, so neither SSH nor scripts are needed.
  */
 
-import { readdir, readFile, stat, statfs } from 'node:fs/promises';
+import { readdir, stat, statfs } from 'node:fs/promises';
 import { networkInterfaces, userInfo } from 'node:os';
 import { join, resolve } from 'node:path';
 import { t } from '../../base/language.ts';
+import { MAX_BYTES } from '../../base/limits.ts';
+import { hasFailure, readRegularFile } from '../../base/regular-file.ts';
 import { resolveSettings } from '../../etcd/effective-settings.ts';
 import { parseVariables } from '../../etcd/launch-config.ts';
 import { ARGUMENTS_FILE, LOG_FILE, PID_FILE } from '../../runtimes/embedded.ts';
@@ -75,8 +77,8 @@ export async function gatherEmbedded(folder: string, target: HostTarget): Promis
 
 /** Reads the end of a text file; '' if missing. */
 async function readText(path: string): Promise<string> {
-  const bytes = await readFile(path).catch((error: NodeJS.ErrnoException) => {
-    if (error.code === 'ENOENT') return Buffer.alloc(0);
+  const { bytes } = await readRegularFile(path, MAX_BYTES.state).catch((error: unknown) => {
+    if (hasFailure(error, 'missing')) return { bytes: Buffer.alloc(0) };
     throw error;
   });
   return bytes.subarray(-LOG_BYTES).toString('utf8');

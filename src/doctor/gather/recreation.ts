@@ -8,6 +8,7 @@ import { uniq } from 'es-toolkit/array/uniq';
 import { parseDocument } from 'yaml';
 import { t } from '../../base/language.ts';
 import { parseJson } from '../../base/objects.ts';
+import { isNestedTooDeeply } from '../../base/yaml-limits.ts';
 import { resolveSettings } from '../../etcd/effective-settings.ts';
 import { getEtcdArguments, getField, type LaunchConfig, toHostPath, toText } from '../../etcd/launch-config.ts';
 import { guessImageVersion, locatePath } from '../../etcd/next-start/describe.ts';
@@ -127,6 +128,7 @@ export async function readRecreation(
 
 /** Errors are swallowed, because the parser's messages quote the text, which may hold secrets. */
 function parseProject(text: string): unknown {
+  if (isNestedTooDeeply(text)) return undefined;
   try {
     const document = parseDocument(text, { logLevel: 'silent' });
     return document.errors.length === 0 ? document.toJS() : undefined;

@@ -3,11 +3,11 @@
 import { setDefaultAutoSelectFamilyAttemptTimeout } from 'node:net';
 import { upperFirst } from 'es-toolkit/string/upperFirst';
 import { asWizardError, WizardError } from '../../base/errors.ts';
+import { formatBytes } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
+import { MAX_BYTES } from '../../base/limits.ts';
 import { RELEASES_URL } from '../../profile/releases.ts';
 
-/** An archive has about 25 MB. */
-export const MAX_ARCHIVE_BYTES = 200 << 20;
 const MAX_TEXT_BYTES = 1 << 20;
 /** A download without data for this long has failed. */
 const SILENCE_MS = 60_000;
@@ -35,7 +35,7 @@ export const isNotFound = (thrown: unknown): boolean =>
 
 /** Redirects to any server are followed, since the checksum decides. @throws WizardError `install`, `interrupted` */
 export const download = async (url: string, options: DownloadOptions): Promise<Buffer> =>
-  (await receive(url, MAX_ARCHIVE_BYTES, options)).bytes;
+  (await receive(url, MAX_BYTES.archive, options)).bytes;
 
 /** True for plain http, which an attacker on the route could tamper with, except on loopback. */
 export function isInsecureUrl(url: string): boolean {
@@ -79,7 +79,7 @@ async function receive(
       timer.refresh();
       chunks.push(chunk);
       received += chunk.length;
-      if (received > maxBytes) throw new Error(t`the download is far too large`);
+      if (received > maxBytes) throw new Error(t`the download is far too large: the limit is ${formatBytes(maxBytes)}`);
       onProgress?.(received, Number.isNaN(announcedLength) ? undefined : announcedLength);
     }
     if (received < announcedLength) throw new Error(t`the download was cut short`);

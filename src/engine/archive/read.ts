@@ -6,15 +6,13 @@ import { pipeline } from 'node:stream/promises';
 import { createGunzip } from 'node:zlib';
 import { extract } from 'tar-stream';
 import { WizardError } from '../../base/errors.ts';
-import { formatAlternatives } from '../../base/format.ts';
+import { formatAlternatives, formatBytes } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
+import { MAX_BYTES, MAX_COUNT } from '../../base/limits.ts';
 import { readElfArch } from '../../etcd/arch.ts';
 import { PROGRAMS, parseReleaseName, REQUIRED_PROGRAMS } from '../../etcd/release.ts';
 import type { ArchiveFact } from '../../plan/input.ts';
 
-/** etcd's releases have under 100 MB in at most a few hundred entries. */
-const MAX_UNPACKED_BYTES = 1 << 30;
-const MAX_ENTRIES = 10_000;
 const ELF_HEADER_BYTES = 20;
 /** Each chunk costs a round trip to a worker thread; the default is 16 KiB. */
 const CHUNK_BYTES = 256 << 10;
@@ -60,8 +58,10 @@ async function collectPrograms(tar: ReturnType<typeof extract>, found: Map<strin
     const { name, type = 'file', size = 0 } = entry.header;
     entries += 1;
     bytes += size;
-    if (entries > MAX_ENTRIES || bytes > MAX_UNPACKED_BYTES)
-      throw createArchiveError(t`It is far larger than an etcd release.`);
+    if (entries > MAX_COUNT.archiveEntries || bytes > MAX_BYTES.unpackedArchive)
+      throw createArchiveError(
+        t`It is far larger than an etcd release: the limit is ${formatBytes(MAX_BYTES.unpackedArchive)} and ${MAX_COUNT.archiveEntries} files.`,
+      );
     const match = identifyProgram(name, type, found);
     const head = await readHead(entry as AsyncIterable<Buffer>);
     if (match) found.set(match.program, { top: match.top, size, head });

@@ -1,10 +1,10 @@
 /** Release archives on this machine: read or downloaded once for each architecture, verified, cached by their checksum. */
 
-import { readFile } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { asWizardError, WizardError } from '../../base/errors.ts';
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
+import { MAX_BYTES } from '../../base/limits.ts';
 import { quote } from '../../base/quote.ts';
 import { explainFileError, readRegularFile } from '../../base/regular-file.ts';
 import { sha256 } from '../../base/sha256.ts';
@@ -26,7 +26,6 @@ import {
   findDownloadProblem,
   isInsecureUrl,
   isNotFound,
-  MAX_ARCHIVE_BYTES,
   mentionProxy,
   toMirror,
 } from './download.ts';
@@ -214,7 +213,7 @@ const getFileName = (url: string): string => basename(decodeURIComponent(new URL
 
 async function readLocal(options: ArchiveSourceOptions, path: string): Promise<Buffer> {
   try {
-    return (await readRegularFile(resolvePath(options, path), MAX_ARCHIVE_BYTES)).bytes;
+    return (await readRegularFile(resolvePath(options, path), MAX_BYTES.archive)).bytes;
   } catch (cause) {
     throw new WizardError('bad-input', t`Cannot read ${path}.`, {
       why: explainFileError(cause).why,
@@ -231,7 +230,7 @@ async function fetchArchive(
   sum: string,
 ): Promise<Buffer> {
   const cachePath = join(cacheDir, 'archives', `${sum}.tar.gz`);
-  const cached = await readFile(cachePath).catch(() => undefined);
+  const cached = (await readRegularFile(cachePath, MAX_BYTES.archive).catch(() => undefined))?.bytes;
   if (cached !== undefined && sha256(cached) === sum) return cached;
   const name = getFileName(url);
   emit({ type: 'note', text: t`Downloading ${name} to this computer.`, transient: true });

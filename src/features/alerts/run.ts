@@ -1,9 +1,11 @@
 /** `notify`: sets the alert service in the profile, and applies the profile to the hosts (a replay). */
 
-import { text } from 'node:stream/consumers';
+import { legacyHookDecode } from '@exodus/bytes/encoding-lite.js';
 import { WizardError } from '../../base/errors.ts';
 import { getLanguage, t } from '../../base/language.ts';
+import { MAX_BYTES } from '../../base/limits.ts';
 import { quote } from '../../base/quote.ts';
+import { readStream } from '../../base/regular-file.ts';
 import { registerSecret } from '../../base/secrets/known.ts';
 import { formatOwnCommand } from '../../base/suggested-command.ts';
 import type { CommandIo } from '../../frontends/io.ts';
@@ -123,7 +125,10 @@ async function chooseResume(io: CommandIo, { profile }: LoadedProfile, reference
 
 async function readSecret({ stdin }: CommandIo, file: string): Promise<string> {
   if (file !== '-') return readSecretFile(file);
-  const [line = ''] = (await text(stdin)).split(/\r?\n/, 1);
+  const bytes = await readStream(stdin, MAX_BYTES.secret).catch((cause: Error) => {
+    throw new WizardError('bad-input', t`Cannot read ${t`Standard input`}.`, { why: cause.message, cause });
+  });
+  const [line = ''] = legacyHookDecode(bytes).split(/\r?\n/, 1);
   registerSecret(line);
   return line;
 }

@@ -3,6 +3,7 @@
 import { cleanLine } from '../../base/clean.ts';
 import { EXIT, WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
+import { MAX_BYTES } from '../../base/limits.ts';
 import { quote, quotePath } from '../../base/quote.ts';
 import { readRegularFile } from '../../base/regular-file.ts';
 import { readSignedCertificates, type SignedCertificates } from '../../engine/signed-certificates.ts';
@@ -14,7 +15,7 @@ import { canNeedRequests } from '../../plan/requests.ts';
 import { listResumeCommands } from '../../plan/unfinished.ts';
 import { openProfile } from '../../profile/store.ts';
 import { ClusterState } from '../../state/cluster.ts';
-import { MAX_RESPONSE_BYTES, parseCaResponse } from '../../state/requests/ca-response.ts';
+import { parseCaResponse } from '../../state/requests/ca-response.ts';
 import { getRequestFile, getUsages } from '../../state/requests/readme.ts';
 
 /** Prints each CSR and whether its certificate has arrived. @returns the exit code, always 0 */
@@ -170,7 +171,7 @@ function reportProgress(io: CommandIo, name: string, state: ClusterState, signed
 
 async function readCertificateFile(path: string): Promise<Buffer> {
   try {
-    return (await readRegularFile(path, MAX_RESPONSE_BYTES)).bytes;
+    return (await readRegularFile(path, MAX_BYTES.pem)).bytes;
   } catch (cause) {
     throw new WizardError('bad-input', t`Cannot read ${cleanLine(path)}.`, { why: (cause as Error).message, cause });
   }

@@ -1,12 +1,14 @@
 /** `profile edit`: opens a copy of the profile in the user's editor. The copy replaces the profile once it is valid. */
 import { spawn } from 'node:child_process';
-import { readFile, realpath, rename, rm, stat } from 'node:fs/promises';
+import { realpath, rename, rm, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { legacyHookDecode } from '@exodus/bytes/encoding-lite.js';
 import { cleanLine } from '../../base/clean.ts';
 import { asWizardError, EXIT, WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
+import { MAX_BYTES } from '../../base/limits.ts';
 import { quote } from '../../base/quote.ts';
+import { readRegularFile } from '../../base/regular-file.ts';
 import { splitShellWords } from '../../base/shell-words.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { createPrompter } from '../../frontends/plain/prompter.ts';
@@ -52,7 +54,7 @@ export async function editProfile(io: CommandIo, reference: string): Promise<'sa
     for (;;) {
       // The copy is read even if the editor fails, so that its edits are kept.
       const editorError = await runEditor(io.environment, copy).catch((thrown: unknown) => thrown);
-      text = legacyHookDecode(await readFile(copy));
+      text = legacyHookDecode((await readRegularFile(copy, MAX_BYTES.settings)).bytes);
       if (editorError !== undefined) throw editorError;
       if (text === originalText) {
         io.err(t`Nothing was changed.`);

@@ -7,7 +7,8 @@ import type { PendingImport } from '../../../components/services.ts';
 import { cleanLine } from '../../base/clean.ts';
 import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
-import { readRegularFile } from '../../base/regular-file.ts';
+import { MAX_BYTES } from '../../base/limits.ts';
+import { hasFailure, readRegularFile } from '../../base/regular-file.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { adviseOnImport, isSetUpElsewhere } from '../../plan/other-computer.ts';
 import { hasOwnAuthority } from '../../profile/authority.ts';
@@ -15,7 +16,7 @@ import { refuseSecrets } from '../../profile/secret-fields.ts';
 import { isPath, type LoadedProfile, ProfileStore } from '../../profile/store.ts';
 import { ClusterState } from '../../state/cluster.ts';
 import { findKitSnapshot, isKit, saveImportedKey } from '../../state/kits.ts';
-import { explainOtherPack, isPacked, MAX_PACKED_BYTES } from '../../state/pack.ts';
+import { explainOtherPack, isPacked } from '../../state/pack.ts';
 import { readKit } from '../snapshots/kit/format.ts';
 import { unlockOrRefuse } from '../snapshots/kit/open.ts';
 import type { OpenedCluster } from './pack.ts';
@@ -48,8 +49,11 @@ export async function readImport(
 ): Promise<ReadImport | ((passphrase: string) => Promise<ReadImport>)> {
   const store = new ProfileStore(io.paths.config);
   if (await isKit(file)) return (passphrase) => importKit(io, store, { path: file, passphrase }, name);
-  // A read error is ignored here, because `store.load` below explains it.
-  const { bytes } = await readRegularFile(file, MAX_PACKED_BYTES).catch(() => ({ bytes: undefined }));
+  // `store.load` below explains the other read errors.
+  const { bytes } = await readRegularFile(file, MAX_BYTES.pack).catch((cause: unknown) => {
+    if (!hasFailure(cause, 'huge')) return { bytes: undefined };
+    throw new WizardError('bad-input', t`Cannot read ${cleanLine(file)}.`, { why: cause.message, cause });
+  });
   if (bytes && isPacked(bytes))
     return async (passphrase) => {
       const packed = await openPacked(io, store, { bytes, path: file, passphrase });

@@ -14,7 +14,8 @@ import type { ClusterState } from '../../state/cluster.ts';
 import { writeAtomic } from '../../state/files.ts';
 import { isSamePlace } from '../../state/installed-clients.ts';
 import { LAST_APPLIED, readLastApplied } from '../../state/last-applied.ts';
-import { readStateFiles, type StateFiles } from '../../state/packed-files.ts';
+import type { StateFiles } from '../../state/packed-files.ts';
+import { readStateFiles } from '../../state/read-state-files.ts';
 
 const CLIENT_LOG = 'issued-clients.ndjson';
 /**

@@ -7,6 +7,7 @@
  */
 
 import { existsSync } from 'node:fs';
+import { MAX_BYTES } from '../../base/limits.ts';
 import { readRegularFile } from '../../base/regular-file.ts';
 import { findOriginalOrCopy, getCopyName } from '../../ca/packed-copies.ts';
 import { parseCertificate, toCertificatePem } from '../../pki/certificate.ts';
@@ -17,7 +18,6 @@ import { expandHome } from '../../state/paths.ts';
 import { isPkcs12 } from '../../wizard/file-paths.ts';
 
 const FOLDER = 'profile-files/';
-const MAX_BYTES = 1 << 20;
 
 interface Pack {
   profile: Profile;
@@ -69,7 +69,7 @@ function findCopy(files: StateFiles, { copy, stateFile, section }: PublicFile): 
 /** The certificates are encoded anew, so that nothing else of the file gets into the pack. */
 async function readCertificates(path: string): Promise<{ pem: string; hasKey: boolean }> {
   try {
-    const { certificates, keys, pkcs12Files } = readPkiFile((await readRegularFile(path, MAX_BYTES)).bytes);
+    const { certificates, keys, pkcs12Files } = readPkiFile((await readRegularFile(path, MAX_BYTES.pem)).bytes);
     return {
       pem: toCertificatePem(...certificates.map(parseCertificate)),
       hasKey: keys.length > 0 || pkcs12Files.length > 0,

@@ -1,12 +1,13 @@
 /** `restart`: builds the operation, and keeps track of the hosts that an unfinished reboot has done. */
 
-import { readFile } from 'node:fs/promises';
 import type { RestartTarget } from '../../../components/features/members/restart-choices.ts';
 import { cleanLine } from '../../base/clean.ts';
 import { WizardError } from '../../base/errors.ts';
 import { formatCount, formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
+import { MAX_BYTES } from '../../base/limits.ts';
 import { quoteAll } from '../../base/quote.ts';
+import { readUtf8 } from '../../base/regular-file.ts';
 import type { Operation } from '../../engine/options.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { BOOT_ID_FILE, parseBootId } from '../../hosts/boot-id.ts';
@@ -88,7 +89,7 @@ async function openReboot(
   const earlier = (await state.operations.read()).find((entry) => hasSameSubject(entry, subject));
   const resumed = earlier && Math.abs(Date.now() - earlier.begunAt) < MAX_RESUME_AGE_MS ? earlier : undefined;
   const earlierBootIds = resumed?.decided.bootIds;
-  const ownBootId = parseBootId(await readFile(BOOT_ID_FILE, 'utf8').catch(() => ''));
+  const ownBootId = parseBootId(await readUtf8(BOOT_ID_FILE, MAX_BYTES.settings).catch(() => ''));
   const unchangedHeadline = t`The reboot is finished: no host is left to reboot.`;
   return {
     ...shared,

@@ -6,6 +6,8 @@
 import { createInterface, type Interface } from 'node:readline';
 import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
+import { MAX_BYTES } from '../../base/limits.ts';
+import { describeSizeLimit } from '../../base/regular-file.ts';
 import { findPathMatches } from '../../terminal/complete-path.ts';
 
 export interface LineStreams {
@@ -166,7 +168,21 @@ export class LineSource {
     }
     const pipe = this.#pipe;
     return new Promise<string>((resolve, reject) => {
+      let waitingBytes = 0;
+      // readline would collect a line without an end until the memory is full.
+      const count = (chunk: Buffer | string) => {
+        waitingBytes += chunk.length;
+        if (waitingBytes <= MAX_BYTES.answer) return;
+        stop();
+        output.write('\n');
+        reject(
+          new WizardError('bad-input', t`Cannot read the answer on standard input.`, {
+            why: describeSizeLimit(MAX_BYTES.answer),
+          }),
+        );
+      };
       const stop = () => {
+        input.off('data', count);
         for (const event of ['line', 'close'] as const) pipe.off(event, poll);
         signal.removeEventListener('abort', poll);
         if (!this.#hasEnded) pipe.pause();
@@ -182,6 +198,7 @@ export class LineSource {
       };
       for (const event of ['line', 'close'] as const) pipe.on(event, poll);
       signal.addEventListener('abort', poll, { once: true });
+      input.on('data', count);
       if (!this.#hasEnded) pipe.resume();
       poll();
     });

@@ -1,15 +1,13 @@
 /** Read-only scripts that test a client of etcd on its own host. */
 
 import { fillScript } from '../../base/fill-script.ts';
+import { MAX_BYTES } from '../../base/limits.ts';
 import clientConfigTemplate from './client-config.sh';
 import { INSPECT_TEMPLATE } from './inspect-template.ts';
 import listContainersTemplate from './list-containers.sh';
 
-/** Larger than a Prometheus configuration with thousands of targets. */
-export const MAX_CONFIG_BYTES = 512 * 1024;
-
 /** Arguments: a configuration file, or none. Also reports the working directory and the clock. */
-export const CLIENT_CONFIG_SCRIPT = fillScript(clientConfigTemplate, { MAX_CONFIG_BYTES });
+export const CLIENT_CONFIG_SCRIPT = fillScript(clientConfigTemplate, { MAX_CONFIG_BYTES: MAX_BYTES.clientConfig });
 
 export const LIST_CONTAINERS_SCRIPT = fillScript(listContainersTemplate, { INSPECTED: INSPECT_TEMPLATE });
 

@@ -12,11 +12,12 @@
  */
 
 import { fillScript } from '../../base/fill-script.ts';
+import { MAX_BYTES } from '../../base/limits.ts';
 import doctorFilesTemplate from './doctor-files.sh';
 import WALK from './doctor-files-walk.sh';
 
-/** One byte more than 1 MiB: a certificate file of this size or larger is reported as oversized. */
-const MAX_FILE_BYTES = 1_048_577;
+/** A certificate file of this size or larger is reported as oversized. */
+const MAX_FILE_BYTES = MAX_BYTES.pem + 1;
 /** Only this much of the end of each log is sent. */
 const MAX_LOG_BYTES = 1_000_000;
 const LOG_LINES = 4000;

@@ -4,9 +4,12 @@
  */
 
 import { fillScript } from '../../base/fill-script.ts';
-import { MAX_CONFIG_BYTES } from './client.ts';
+import { MAX_BYTES } from '../../base/limits.ts';
 import findClientsTemplate from './find-clients.sh';
 
 const MAX_FILES = 40;
 
-export const FIND_CLIENTS_SCRIPT = fillScript(findClientsTemplate, { MAX_CONFIG_BYTES, MAX_FILES });
+export const FIND_CLIENTS_SCRIPT = fillScript(findClientsTemplate, {
+  MAX_CONFIG_BYTES: MAX_BYTES.clientConfig,
+  MAX_FILES,
+});

@@ -1,7 +1,8 @@
 /** Faults for `try --fault` in certificates: their names, CAs, dates and usages. fault.ts explains the fields. */
 
-import { readFile } from 'node:fs/promises';
 import { t } from '../../base/language.ts';
+import { MAX_BYTES } from '../../base/limits.ts';
+import { readUtf8 } from '../../base/regular-file.ts';
 import type { Anchor, LeafRole } from '../../pki/types.ts';
 import {
   buildNameConstraint,
@@ -172,7 +173,9 @@ export const CERTIFICATE_FAULTS: FaultTable = {
   },
   'ca-not-a-ca:leaf': {
     description: t`m3’s client CA file contains its own server certificate.`,
-    files: async ({ target }) => ({ [target.trust.client]: await readFile(target.certificates.server.cert) }),
+    files: async ({ target }) => ({
+      [target.trust.client]: await readUtf8(target.certificates.server.cert, MAX_BYTES.pem),
+    }),
   },
   'client-without-ca': {
     description: t`The client connects without the cluster’s CA.`,

@@ -4,14 +4,15 @@
  */
 
 import { once } from 'node:events';
-import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import type { IncomingMessage } from 'node:http';
 import { request } from 'node:https';
 import { createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
-import { text } from 'node:stream/consumers';
 import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
+import { MAX_BYTES } from '../../base/limits.ts';
+import { readStream, readUtf8 } from '../../base/regular-file.ts';
 import { formatEnvironmentLine, parseEnvironmentFile } from '../../etcd/environment-file.ts';
 import { listMembers, type Member } from '../../etcd/members.ts';
 import { toVariableName } from '../../etcd/setting.ts';
@@ -161,7 +162,9 @@ export class FaultInjector {
   }
 
   async changeSettings({ confFile }: SandboxMember, changes: Settings): Promise<void> {
-    const settings: Record<string, string | undefined> = parseEnvironmentFile(await readFile(confFile, 'utf8'));
+    const settings: Record<string, string | undefined> = parseEnvironmentFile(
+      await readUtf8(confFile, MAX_BYTES.settings),
+    );
     for (const [flag, value] of Object.entries(changes)) settings[toVariableName(flag)] = value;
     const lines = Object.entries(settings).flatMap(([name, value]) =>
       value === undefined ? [] : [`${formatEnvironmentLine(name, value)}\n`],
@@ -222,7 +225,7 @@ export class FaultInjector {
 
   /** Pauses the process: the port accepts connections, but never answers. */
   async pauseProcess({ folder }: SandboxMember): Promise<void> {
-    const pid = Number(await readFile(join(folder, PID_FILE), 'utf8'));
+    const pid = Number(await readUtf8(join(folder, PID_FILE), MAX_BYTES.settings));
     process.kill(pid, 'SIGSTOP');
     // The process must be resumed before the cluster is stopped, or it would not react.
     this.#cleanups.push(() => {
@@ -242,7 +245,7 @@ export class FaultInjector {
     const outgoing = request(new URL(path, this.first.clientUrl), options);
     outgoing.end(JSON.stringify(body));
     const [incoming] = (await once(outgoing, 'response')) as [IncomingMessage];
-    const answer = await text(incoming);
+    const answer = (await readStream(incoming, MAX_BYTES.commandOutput)).toString();
     if (incoming.statusCode !== 200) throw new Error(`${path}: ${incoming.statusCode} ${answer}`);
     return JSON.parse(answer) as Record<string, unknown>;
   }

@@ -4,8 +4,9 @@
  * processes of the sandbox.
  */
 
-import { readFile } from 'node:fs/promises';
 import { t } from '../../base/language.ts';
+import { MAX_BYTES } from '../../base/limits.ts';
+import { readUtf8 } from '../../base/regular-file.ts';
 import type { Anchor } from '../../pki/types.ts';
 import type { CertificateShape } from './certificates.ts';
 import {
@@ -119,7 +120,7 @@ async function changePair(
   change: PairChange,
 ): Promise<CertificatePair> {
   if (typeof change !== 'function') return cluster.issue(anchor, change);
-  const before = { pem: await readFile(cert, 'utf8'), keyPem: await readFile(key, 'utf8') };
+  const before = { pem: await readUtf8(cert, MAX_BYTES.pem), keyPem: await readUtf8(key, MAX_BYTES.pem) };
   return { ...before, ...(await change(cluster, before)) };
 }
 

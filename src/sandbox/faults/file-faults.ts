@@ -3,8 +3,10 @@
  * fault.ts explains the fields.
  */
 
-import { chmod, mkdir, readFile, rm } from 'node:fs/promises';
+import { chmod, mkdir, rm } from 'node:fs/promises';
 import { t } from '../../base/language.ts';
+import { MAX_BYTES } from '../../base/limits.ts';
+import { readUtf8 } from '../../base/regular-file.ts';
 import { createCsr } from '../../pki/leaf.ts';
 import { encryptKey } from '../../pki/private-key.ts';
 import { type FaultTable, refuseRoot } from './fault.ts';
@@ -95,7 +97,7 @@ export const FILE_FAULTS: FaultTable = {
     findObstacle: refuseRoot(t`read any file`),
     change: async ({ target: { certificates } }) => {
       // The link is replaced with a plain copy first, so that chmod affects only this path.
-      await replaceFile(certificates.server.key, await readFile(certificates.server.key));
+      await replaceFile(certificates.server.key, await readUtf8(certificates.server.key, MAX_BYTES.pem));
       await chmod(certificates.server.key, 0);
     },
   },

@@ -16,9 +16,6 @@ export interface CaResponse {
   problem?: string;
 }
 
-/** 1 MiB; no certificate is larger. */
-export const MAX_RESPONSE_BYTES = 1024 * 1024;
-
 /** The content of a file that cannot be read. */
 export const NOTHING = { certificates: [], privateKey: false, request: false };
 

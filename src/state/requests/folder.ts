@@ -7,6 +7,7 @@
 import { mkdir, readdir, rename, rm, stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { t } from '../../base/language.ts';
+import { MAX_BYTES } from '../../base/limits.ts';
 import { isObject } from '../../base/objects.ts';
 import { createQueue } from '../../base/parallel.ts';
 import { readRegularFile, UnreadableFileError } from '../../base/regular-file.ts';
@@ -132,13 +133,13 @@ export class RequestFolder {
 
   /** Reads every file that this program did not write. */
   async readResponses(): Promise<CaResponse[]> {
-    const { MAX_RESPONSE_BYTES, NOTHING, parseCaResponse } = await import('./ca-response.ts');
+    const { NOTHING, parseCaResponse } = await import('./ca-response.ts');
     const ownRequests = await this.#readOwnRequests();
     const read = await Promise.all(
       (await this.#listFiles()).map(async (name): Promise<CaResponse[]> => {
         const path = join(this.folder, name);
         try {
-          const { bytes } = await readRegularFile(path, MAX_RESPONSE_BYTES);
+          const { bytes } = await readRegularFile(path, MAX_BYTES.pem);
           // A request is recognized by its content, because the CA's operator may overwrite it with the certificate.
           return ownRequests.get(name) === removeWhitespace(bytes.toString('latin1'))
             ? []

@@ -1,8 +1,8 @@
 /** Names for hosts whose DNS names begin alike: etcd.az1.home and etcd.az2.home become etcd-az1 and etcd-az2. */
 
 import { groupBy } from '../../base/group.ts';
+import { MAX_COUNT } from '../../base/limits.ts';
 import { MEMBER_NAME } from '../../profile/names.ts';
-import { MAX_HOSTS } from '../hosts.ts';
 import type { ListEntry, ListedHost } from './types.ts';
 import { isZoneName } from './words.ts';
 
@@ -37,6 +37,6 @@ export function distinguishEntries(entries: readonly ListEntry[], existing: read
     const { host, typedText } = entry;
     if ('problem' in host || typedText?.startsWith(`${host.name}=`)) return entry;
     const alike = byLabel.get(listLabels(host)[0]) ?? [];
-    return { ...entry, host: withDistinctName(host, alike.slice(0, MAX_HOSTS)) };
+    return { ...entry, host: withDistinctName(host, alike.slice(0, MAX_COUNT.hosts)) };
   });
 }

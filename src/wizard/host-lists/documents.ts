@@ -3,8 +3,9 @@
 import { parseAllDocuments } from 'yaml';
 import { cleanLine } from '../../base/clean.ts';
 import { t } from '../../base/language.ts';
+import { MAX_COUNT } from '../../base/limits.ts';
 import { isObject } from '../../base/objects.ts';
-import { findEndlessAlias, isNestedTooDeeply } from '../../base/yaml-limits.ts';
+import { findEndlessAlias, isNestedTooDeeply, TOO_MANY_ALIASES } from '../../base/yaml-limits.ts';
 import { keepNumberTexts } from '../../base/yaml-numbers.ts';
 import { isObservedTitle } from './evidence.ts';
 import { findRole } from './groups.ts';
@@ -18,9 +19,6 @@ import { readTree } from './tree.ts';
 import type { HostList, ListReader, ListResult } from './types.ts';
 import { findAddresses, isAddressLike, trimAddress } from './words.ts';
 
-/** Inventories use an alias for a few shared variables. More could fill the memory. */
-const MAX_ALIASES = 100;
-
 export const readDocument: ListReader = (text) => {
   if (isNestedTooDeeply(text)) return { problem: NESTED_TOO_DEEPLY };
   try {
@@ -33,17 +31,16 @@ export const readDocument: ListReader = (text) => {
       if (endless !== undefined)
         return { problem: t`The alias *${cleanLine(endless)} refers to itself, which would loop forever.` };
       keepNumberTexts(document);
-      const list = readValue(document.toJS({ maxAliasCount: MAX_ALIASES }));
+      const list = readValue(document.toJS({ maxAliasCount: MAX_COUNT.yamlAliases }));
       if (list !== undefined && 'problem' in list) return list;
       if (list !== undefined) lists.push(list);
     }
     // The document with the most hosts wins, because others in the same file may mention an address too.
     return lists.sort((a, b) => b.entries.length - a.entries.length)[0];
   } catch (error) {
-    // The parser throws a ReferenceError when MAX_ALIASES is exceeded. After any other error, the text is not a
+    // The parser throws a ReferenceError for too many aliases. After any other error, the text is not a
     // document.
-    if (error instanceof ReferenceError)
-      return { problem: t`The aliases (*name) expand too much. Write out the repeated parts.` };
+    if (error instanceof ReferenceError) return { problem: TOO_MANY_ALIASES };
   }
   return undefined;
 };

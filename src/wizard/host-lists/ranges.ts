@@ -1,5 +1,6 @@
 /** Expands a pattern that stands for several hosts: `node[01:03]`, `10.0.11.[1-3]`, `pi{1..3}.home`, `10.0.11.1-3`. */
-import { MAX_HOSTS } from '../hosts.ts';
+
+import { MAX_COUNT } from '../../base/limits.ts';
 
 const RANGE = /[[{](\d{1,9})(?:[:–-]|\.\.)(\d{1,9})[\]}]/;
 /**
@@ -19,11 +20,11 @@ export function expandRange(pattern: string): string[] {
   const at = pattern.indexOf(whole);
   const [before, after] = [pattern.slice(0, at), pattern.slice(at + whole.length)];
   // One more than the limit, so that the list is rejected as too long.
-  const count = Math.min(Number(to) - Number(from) + 1, MAX_HOSTS + 1);
+  const count = Math.min(Number(to) - Number(from) + 1, MAX_COUNT.hosts + 1);
   const ends = expandRange(after);
   return Array.from({ length: count }, (_, step) => String(Number(from) + step).padStart(from.length, '0'))
     .flatMap((number) => ends.map((end) => before + number + end))
-    .slice(0, MAX_HOSTS + 1);
+    .slice(0, MAX_COUNT.hosts + 1);
 }
 
 /** Ranges of the same length count together: `pi[1-3]=10.0.11.[1-3]`. */

@@ -1,10 +1,9 @@
 /** Prepares pasted text, so that the readers only see plain line breaks, spaces, commas and quotes. */
-import { t } from '../../base/language.ts';
-import { findAddresses } from './words.ts';
 
-/** An inventory of 99 hosts has 20 kB, a scan of 254 addresses with their open ports 100 kB. */
-export const MAX_CHARACTERS = 256 * 1024;
-const MAX_LINES = 10_000;
+import { formatBytes } from '../../base/format.ts';
+import { t } from '../../base/language.ts';
+import { MAX_BYTES, MAX_COUNT } from '../../base/limits.ts';
+import { findAddresses } from './words.ts';
 
 /** Undoes what word processors, chats and terminals do to text, and strips what surrounds the hosts. */
 const REPLACEMENTS: readonly [RegExp, string][] = [
@@ -52,19 +51,19 @@ function extractMembers(text: string): string {
   return line !== '' && (findAddresses(members).length > 0 || findAddresses(text).length === 0) ? members : text;
 }
 
-export const TOO_LONG = t`This host list is too long: the limit is ${MAX_CHARACTERS / 1024} kB.`;
-export const NESTED_TOO_DEEPLY = t`This host list is nested too deeply.`;
+export const TOO_LONG = t`This host list is too long: the limit is ${formatBytes(MAX_BYTES.hostList)}.`;
+export const NESTED_TOO_DEEPLY = t`This host list is nested too deeply: the limit is ${MAX_COUNT.yamlLevels} levels.`;
 
 /** @returns a problem if it is too long or too deep for a list of hosts */
 export function normalizeText(text: string): string | { problem: string } {
-  if (text.length > MAX_CHARACTERS) return { problem: TOO_LONG };
+  if (text.length > MAX_BYTES.hostList) return { problem: TOO_LONG };
   // The YAML parser takes seconds for brackets that nothing closes.
   if (/(?:[[{]\s?){50}/.test(text)) return { problem: NESTED_TOO_DEEPLY };
   const normal = REPLACEMENTS.reduce((before, [from, to]) => before.replace(from, to), text);
   let lines = 1;
   // Counts the lines. A line break at the very end does not start another one.
   for (let at = normal.indexOf('\n'); at >= 0 && at < normal.length - 1; at = normal.indexOf('\n', at + 1)) lines++;
-  return lines > MAX_LINES
-    ? { problem: t`This host list is too long: the limit is ${MAX_LINES} lines.` }
+  return lines > MAX_COUNT.hostListLines
+    ? { problem: t`This host list is too long: the limit is ${MAX_COUNT.hostListLines} lines.` }
     : extractMembers(normal);
 }

@@ -3,6 +3,7 @@
 import { parseDuration, SECONDS_PER_DAY } from '../../base/duration.ts';
 import { formatCount } from '../../base/format.ts';
 import { getLocale, t } from '../../base/language.ts';
+import { MAX_COUNT } from '../../base/limits.ts';
 import { CLIENT_NAME, isCertificateName } from '../../profile/names.ts';
 import type { KeyAlgorithm } from '../../profile/schema.ts';
 import { listDefaultClients } from '../consumers.ts';
@@ -30,13 +31,10 @@ declare module '../types.ts' {
   }
 }
 
-const MAX_EXTRA_NAMES = 64;
-const MAX_CLIENTS = 256;
-
 /** Splits a list of names and addresses. A pasted URL is reduced to its host. */
 const splitNames = (text: string): string[] => splitWords(text).map(trimAddress);
 const validateNames = (text: string): string | undefined =>
-  validateList(splitNames(text).join(' '), isCertificateName, t`a DNS name or an IP address`, MAX_EXTRA_NAMES);
+  validateList(splitNames(text).join(' '), isCertificateName, t`a DNS name or an IP address`, MAX_COUNT.extraNames);
 
 const isCustomized = ({ certificates }: Answers): boolean => certificates === 'own';
 function describeClients(answers: Answers): string {
@@ -163,7 +161,7 @@ export const CERTIFICATES: readonly QuestionEntry[] = [
         text,
         (word) => CLIENT_NAME.test(word),
         t`a client name: letters, digits, ".", "_", "-", ":", "@"`,
-        MAX_CLIENTS,
+        MAX_COUNT.clients,
       );
     },
     toProfile: ({ clients }) => (clients === undefined ? {} : writeClients(clients)),

@@ -109,7 +109,7 @@ export const brokenFiles: Row[] = [
   ['a missing file', 'stop ca-file-missing', /nowhere\.crt is missing/, cert('nowhere.crt')],
   ['a folder', 'stop ca-file-folder', /is a folder/, { keyFile: folder }],
   ['an empty file', 'stop ca-file-empty', /empty\.crt is empty/, cert('empty.crt')],
-  ['a huge file', 'stop ca-file-huge', /huge\.crt is larger than 1024 kB/, cert('huge.crt')],
+  ['a huge file', 'stop ca-file-huge', /huge\.crt is larger than 1 MiB/, cert('huge.crt')],
   ['a device', 'stop ca-file-special', /\/dev\/zero is not a regular file/, { certFile: '/dev/zero' }],
   ['a link to itself', 'stop ca-file-failed', /loop\.crt could not be read/, cert('loop.crt')],
   // On a member.

@@ -21,7 +21,7 @@ it.each([
   [42, 'stop ca-file-missing', `${certFile} on pi1 is missing.`],
   [43, 'stop ca-file-special', `${certFile} on pi1 is not a regular file.`],
   [44, 'stop ca-file-unreadable', `${certFile} on pi1 is not readable.`],
-  [45, 'stop ca-file-huge', `${certFile} on pi1 is larger than 1024 kB.`],
+  [45, 'stop ca-file-huge', `${certFile} on pi1 is larger than 1 MiB.`],
   [0, 'stop ca-file-empty', `${certFile} on pi1 is empty.`],
 ])('status %d means: %s', async (code, found, what) => {
   const { findings } = (await read({ code })).facts;

@@ -121,7 +121,10 @@ describe('hosts from known_hosts', () => {
 
   it('warns about a file that cannot be read', async () => {
     mkdirSync(join(home, '.ssh/known_hosts'));
-    expect(await listHosts()).toEqual({ hosts: [], warnings: [expect.stringContaining('EISDIR')] });
+    expect(await listHosts()).toEqual({
+      hosts: [],
+      warnings: [expect.stringContaining('known_hosts: It is a folder')],
+    });
   });
 
   it('says so when no host is known', async () => {

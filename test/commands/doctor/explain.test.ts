@@ -156,8 +156,8 @@ describe('doctor with invalid arguments', () => {
     [['homelab', '--explain', 'x'], 64, /reads only the log lines you provide/],
     [['--explain', 'x', '--ssh', 'pi@10.0.11.1'], 64, /reads only the log lines you provide/],
     [['--timeout', '0', '--explain', 'x'], 64, /between 1 and 3600/],
-    [['--explain-file', './nowhere.log'], 65, /The file does not exist/],
-    [['--explain-file', './folder'], 65, /It is a directory/],
+    [['--explain-file', './nowhere.log'], 65, /It does not exist/],
+    [['--explain-file', './folder'], 65, /It is a folder/],
   ])('refuses %j with exit code %d', async (args, code, words) => {
     const result = await home.run(['doctor', ...args]);
     expect(result.code, result.stderr).toBe(code);

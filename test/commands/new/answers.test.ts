@@ -194,7 +194,7 @@ it('new reads no more of its input than answers need', async () => {
   const refused = await home.run(['new', '--answers', '-', '--save-only'], { input: '# long\n'.repeat(1_000_000) });
   expect(refused).toMatchObject({
     code: 65,
-    stderr: expect.stringMatching(/^✗ The answers on standard input are too large\.\n {2}The limit is \d+ kB\.$/m),
+    stderr: expect.stringMatching(/^✗ Cannot read Standard input\.\n {2}It is too large: the limit is 1 MiB\.$/m),
   });
 });
 

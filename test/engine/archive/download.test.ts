@@ -28,7 +28,7 @@ describe('a text', () => {
     [`The server redirects to a URL without ${OPEN}`, () => answer('sums', {}, 'http://mirror.example/')],
     ['The server returned 404.', () => answer('', { status: 404 })],
     ['The download was cut short.', () => answer('sums', { headers: { 'content-length': '5' } })],
-    ['The download is far too large.', () => answer('x'.repeat(2 ** 20 + 1))],
+    ['The download is far too large: the limit is 1 MiB.', () => answer('x'.repeat(2 ** 20 + 1))],
     [
       `mirror.example could not be resolved: ${NO_INTERNET}`,
       () => fail({ code: 'ENOTFOUND', hostname: 'mirror.example' }),

@@ -116,7 +116,7 @@ describe('a release archive', () => {
 });
 
 describe('an archive that holds too much', () => {
-  const why = 'It is far larger than an etcd release.';
+  const why = 'It is far larger than an etcd release: the limit is 1.0 GiB and 10000 files.';
 
   it('is refused by the size that an entry announces, before it is unpacked', async () => {
     const header = gunzipSync(await archive([{ name: 'huge' }])).subarray(0, 512);

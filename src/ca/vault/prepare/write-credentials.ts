@@ -6,6 +6,7 @@
 import { randomBytes } from 'node:crypto';
 import { WizardError } from '../../../base/errors.ts';
 import { t } from '../../../base/language.ts';
+import { MAX_BYTES } from '../../../base/limits.ts';
 import { quote } from '../../../base/quote.ts';
 import { type RegularFile, readRegularFile, UnreadableFileError } from '../../../base/regular-file.ts';
 import { isOpenToOthers } from '../../../base/system.ts';
@@ -102,16 +103,13 @@ export async function listCredentialVariables(path: string): Promise<ReadonlySet
   }
 }
 
-/** Far more than a line for each of 99 hosts. */
-const MAX_BYTES = 256 * 1024;
-
 /** Returns the text of an existing file if it holds only credentials and no other user could read or write it. */
 async function readExistingFile(path: string): Promise<string | undefined> {
   const createFileError = (why: string, next = [t`Specify a different file with --out FILE.`], cause?: unknown) =>
     new WizardError('bad-input', t`${path} already exists and cannot be used.`, { why, next, cause });
   let file: RegularFile;
   try {
-    file = await readRegularFile(path, MAX_BYTES);
+    file = await readRegularFile(path, MAX_BYTES.secret);
   } catch (cause) {
     if (!(cause instanceof UnreadableFileError)) throw cause;
     if (cause.failure === 'missing') return undefined;

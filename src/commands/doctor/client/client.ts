@@ -6,8 +6,15 @@ import { uniq } from 'es-toolkit/array/uniq';
 import { cleanLine } from '../../../base/clean.ts';
 import { asWizardError, WizardError } from '../../../base/errors.ts';
 import { t } from '../../../base/language.ts';
+import { MAX_BYTES, MAX_COUNT } from '../../../base/limits.ts';
 import { quote } from '../../../base/quote.ts';
-import { readRegularFile, UnreadableFileError } from '../../../base/regular-file.ts';
+import {
+  describeSizeLimit,
+  hasFailure,
+  readRegularFile,
+  readStream,
+  UnreadableFileError,
+} from '../../../base/regular-file.ts';
 import { CATALOGUE } from '../../../doctor/catalogue.ts';
 import { compareWithPaste } from '../../../doctor/client/compare-paste.ts';
 import { diagnoseClient } from '../../../doctor/client/diagnose-client.ts';
@@ -39,7 +46,6 @@ import type { ConnectHost } from '../../../hosts/connect.ts';
 import { createLocalTransport } from '../../../hosts/local.ts';
 import { listOwnAddresses } from '../../../hosts/own-addresses.ts';
 import { createHostTimeout } from '../../../hosts/prompt-clock.ts';
-import { MAX_CONFIG_BYTES } from '../../../hosts/scripts/client.ts';
 import type { Transport } from '../../../hosts/transport.ts';
 import { openProfile } from '../../../profile/store.ts';
 import { buildConnectOptions, withTransports } from '../../../runner/connect-options.ts';
@@ -94,11 +100,8 @@ export class MemberSettingsError extends WizardError {
   }
 }
 
-/** The limit for all connections together. It is far more than a cluster has members. */
-const MAX_ENDPOINTS = 64;
-
 const hasTooManyEndpoints = (configs: readonly ClientConfig[]): boolean =>
-  configs.flatMap(({ endpoints }) => endpoints).length > MAX_ENDPOINTS;
+  configs.flatMap(({ endpoints }) => endpoints).length > MAX_COUNT.clientEndpoints;
 
 /**
  * @param pasted the error that the user came with, if nothing was changed since
@@ -236,7 +239,7 @@ async function testSettings(
   if (problem !== undefined)
     throw new WizardError('bad-input', t`Line ${problem.line} of ${input} is not usable.`, { why: problem.message });
   if (hasTooManyEndpoints(configs))
-    throw new WizardError('bad-input', t`Found more than ${MAX_ENDPOINTS} etcd endpoints in ${input}.`, {
+    throw new WizardError('bad-input', t`Found more than ${MAX_COUNT.clientEndpoints} etcd endpoints in ${input}.`, {
       why: t`Check a copy that contains only the failing connection.`,
     });
   const cluster = await findSavedCluster(io, configs, profile);
@@ -317,7 +320,7 @@ const REFUSALS: Readonly<Record<string, string>> = {
   folder: t`It is a directory.`,
   special: t`It is not a regular file. To read from a pipe, use --client -.`,
   forbidden: t`You do not have permission to read it.`,
-  huge: t`It is larger than 512 KiB, too large for a configuration file.`,
+  huge: describeSizeLimit(MAX_BYTES.clientConfig),
   binary: t`It is not a text file.`,
 };
 
@@ -329,7 +332,7 @@ const refuseFile = (path: string, reason = '', cause?: unknown): WizardError =>
 
 async function readLocalConfig(path: string): Promise<string> {
   try {
-    return legacyHookDecode((await readRegularFile(path, MAX_CONFIG_BYTES)).bytes);
+    return legacyHookDecode((await readRegularFile(path, MAX_BYTES.clientConfig)).bytes);
   } catch (thrown) {
     throw refuseFile(path, thrown instanceof UnreadableFileError ? thrown.failure : '', thrown);
   }
@@ -338,12 +341,8 @@ async function readLocalConfig(path: string): Promise<string> {
 /** @throws WizardError `bad-input` for more than a configuration file can hold, `interrupted` */
 export async function readPipedConfig(io: CommandIo): Promise<string> {
   const input = await openStandardInput(io, t`Paste the client’s command line or configuration, then an empty line:`);
-  const chunks: Buffer[] = [];
-  let size = 0;
-  for await (const chunk of input) {
-    chunks.push(Buffer.from(chunk));
-    size += chunk.length;
-    if (size > MAX_CONFIG_BYTES) throw refuseFile(t`Standard input`, 'huge');
-  }
-  return legacyHookDecode(Buffer.concat(chunks));
+  const bytes = await readStream(input, MAX_BYTES.clientConfig).catch((thrown: unknown) => {
+    throw hasFailure(thrown, 'huge') ? refuseFile(t`Standard input`, 'huge') : thrown;
+  });
+  return legacyHookDecode(bytes);
 }

@@ -7,6 +7,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { uniq } from 'es-toolkit/array/uniq';
 import { groupBy } from '../../../base/group.ts';
 import { t } from '../../../base/language.ts';
+import { MAX_BYTES } from '../../../base/limits.ts';
 import type { Edit } from '../../edit.ts';
 import { addCorrectedCommands } from '../apply-edits.ts';
 import type { ClientChange, ClientConfig, ClientProgram, ReadSettings } from '../types.ts';
@@ -26,9 +27,6 @@ import { formatTokenCommands } from './token-login.ts';
 import { readYaml } from './yaml.ts';
 
 export { CLIENTS } from './clients.ts';
-
-/** Far more than any configuration. */
-const MAX_CHARACTERS = 512 * 1024;
 
 /**
  * The program as it runs here. In a container, the host's service is not its own, and the kubelet restarts a pod by
@@ -170,7 +168,7 @@ function readFaults(source: Source, { defaultEndpoint: _, ...client }: Client): 
 
 /** The connections to etcd, or the reason why the text of a recognized client yields none. */
 export function readClientText(text: string, options: ReadOptions = {}): Reading {
-  const source = createSource(text.length > MAX_CHARACTERS ? '' : text, options);
+  const source = createSource(text.length > MAX_BYTES.clientConfig ? '' : text, options);
   // A unit or a Compose file may pass further configuration files to its programs.
   const files = source.isVerbatimFile ? listLaunchedFiles(source) : [];
   // The user's file starts at offset 0. It is one of those files if reading began at the unit or Compose file.

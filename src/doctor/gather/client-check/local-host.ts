@@ -5,12 +5,11 @@ import { join } from 'node:path';
 import type { Duplex } from 'node:stream';
 import { createSecureContext, type SecureContextOptions } from 'node:tls';
 import { legacyHookDecode } from '@exodus/bytes/encoding-lite.js';
+import { MAX_BYTES } from '../../../base/limits.ts';
 import { readRegularFile, UnreadableFileError } from '../../../base/regular-file.ts';
 import { isWindows } from '../../../base/system.ts';
 import { openTls, TIMEOUTS } from '../../../etcd-client/connect.ts';
 import { dialFromHere } from '../../../hosts/dial-name.ts';
-import { MAX_CONFIG_BYTES } from '../../../hosts/scripts/client.ts';
-import { MAX_FILE_BYTES } from '../../files/parse.ts';
 import { readLocalFile } from '../client.ts';
 import { waitForVerdict } from '../handshake.ts';
 import { type Channel, type ClientHost, DIAL_TIMEOUT_MS, SYSTEM_CA_FILES, type TlsRequest } from './host.ts';
@@ -65,14 +64,14 @@ export function createLocalHost(
       });
     },
     readText: (path) =>
-      readRegularFile(path, MAX_CONFIG_BYTES).then(
+      readRegularFile(path, MAX_BYTES.clientConfig).then(
         ({ bytes }) => ({ text: legacyHookDecode(bytes) }),
         (thrown: unknown) => ({ refusal: thrown instanceof UnreadableFileError ? thrown.failure : undefined }),
       ),
     listFolder: async (folder) => (await readdir(folder).catch(() => [])).sort().map((name) => join(folder, name)),
     async readSystemCas() {
       for (const path of [environment.SSL_CERT_FILE ?? [], SYSTEM_CA_FILES].flat()) {
-        const file = await readRegularFile(path, MAX_FILE_BYTES).catch(() => undefined);
+        const file = await readRegularFile(path, MAX_BYTES.pem).catch(() => undefined);
         if (file !== undefined) return file.bytes.toString('latin1');
       }
       return undefined;

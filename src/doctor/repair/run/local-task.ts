@@ -4,11 +4,13 @@
 
 import type { KeyObject } from 'node:crypto';
 import { constants } from 'node:fs';
-import { copyFile, mkdir, readFile, realpath, rename, stat, writeFile } from 'node:fs/promises';
+import { copyFile, mkdir, realpath, rename, stat, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { cleanLine } from '../../../base/clean.ts';
 import { t } from '../../../base/language.ts';
+import { MAX_BYTES } from '../../../base/limits.ts';
 import { pause } from '../../../base/parallel.ts';
+import { readRegularFile, readUtf8 } from '../../../base/regular-file.ts';
 import type { MemberState } from '../../../etcd/member-state.ts';
 import type { Link } from '../../../health/link.ts';
 import { readMemberState } from '../../../health/member-state.ts';
@@ -62,7 +64,7 @@ async function perform(operation: Operation, options: LocalTaskOptions): Promise
       return write(operation.file, operation.parts.map(read).join(''));
     case 'request': {
       const { file, issuance, keyFile } = operation;
-      const key = readPrivateKey(keyFile ? read(keyFile) : await readFile(issuance.keyPath, 'utf8'));
+      const key = readPrivateKey(keyFile ? read(keyFile) : await readUtf8(issuance.keyPath, MAX_BYTES.pem));
       return write(file, await createRequest(issuance, key));
     }
     case 'key':
@@ -118,7 +120,7 @@ async function editFile({
   backup,
   rounds,
 }: Extract<Operation, { kind: 'edit' }>): Promise<TaskResult | undefined> {
-  const bytes = await readFile(path);
+  const { bytes } = await readRegularFile(path, MAX_BYTES.settings);
   let text: string | undefined = bytes.toString();
   if (!Buffer.from(text).equals(bytes))
     return { status: 1, output: [t`${path} is not in UTF-8, so it was not edited.`] };
@@ -143,7 +145,7 @@ async function restoreFile({ path, backup, isNew }: FileUndo): Promise<undefined
   if (isNew) return rename(path, backup).then(() => undefined);
   const { mode } = await stat(path);
   await copyFile(path, `${backup}.undone`);
-  await writeAtomic(await realpath(path), await readFile(backup), mode & 0o777);
+  await writeAtomic(await realpath(path), (await readRegularFile(backup, MAX_BYTES.settings)).bytes, mode & 0o777);
   return undefined;
 }
 

@@ -3,11 +3,12 @@
  * files between the tasks, and checks after each restart that the member came back as itself (comparison.ts).
  */
 
-import { readFile } from 'node:fs/promises';
 import { uniqBy } from 'es-toolkit/array/uniqBy';
 import { cleanLine } from '../../../base/clean.ts';
 import { asWizardError, createInterruptedError, WizardError } from '../../../base/errors.ts';
 import { t } from '../../../base/language.ts';
+import { MAX_BYTES } from '../../../base/limits.ts';
+import { readUtf8 } from '../../../base/regular-file.ts';
 import { createSkippedPassphraseError } from '../../../base/secrets/skipped-passphrase.ts';
 import type { MemberState } from '../../../etcd/member-state.ts';
 import type { Transport } from '../../../hosts/transport.ts';
@@ -154,7 +155,7 @@ export class RepairRunner {
   async #readPublicKey({ host, path }: CaKeyFile, passphrase: string): Promise<string | undefined> {
     if (host === CLIENT) {
       try {
-        return readPublicKey(decryptKey(await readFile(path, 'utf8'), passphrase));
+        return readPublicKey(decryptKey(await readUtf8(path, MAX_BYTES.pem), passphrase));
       } catch (error) {
         if (asWizardError(error).code === 'pki') return undefined;
         throw error;
@@ -186,7 +187,7 @@ export class RepairRunner {
       if (task.host !== CLIENT)
         return await this.#runOnHost(task, task.caKey && this.#passphrases.get(formatKey(task.caKey)));
       const openKey = async (key: CaKeyFile) => {
-        const pem = await readFile(key.path, 'utf8');
+        const pem = await readUtf8(key.path, MAX_BYTES.pem);
         return readPrivateKey(key.isEncrypted ? decryptKey(pem, this.#passphrases.get(formatKey(key)) ?? '') : pem);
       };
       return await runLocalTask(task, {

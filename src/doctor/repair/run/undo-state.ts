@@ -4,11 +4,12 @@
  */
 
 import { createHash } from 'node:crypto';
-import { readFile } from 'node:fs/promises';
 import { uniq } from 'es-toolkit/array/uniq';
 import { uniqBy } from 'es-toolkit/array/uniqBy';
 import { cleanLine } from '../../../base/clean.ts';
 import { t } from '../../../base/language.ts';
+import { MAX_BYTES } from '../../../base/limits.ts';
+import { readRegularFile } from '../../../base/regular-file.ts';
 import type { Transport } from '../../../hosts/transport.ts';
 import type { UndoState } from '../plan/undo.ts';
 import type { RepairRecord } from '../plan/undo-record.ts';
@@ -47,8 +48,8 @@ export async function readHostState(
 
 /** @returns undefined if it cannot be read */
 export const hashFile = (path: string): Promise<string | undefined> =>
-  readFile(path).then(
-    (content) => createHash('sha256').update(content).digest('hex'),
+  readRegularFile(path, MAX_BYTES.settings).then(
+    ({ bytes }) => createHash('sha256').update(bytes).digest('hex'),
     () => undefined,
   );
 

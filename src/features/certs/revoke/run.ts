@@ -6,14 +6,15 @@
  * CRL for all revoked certificates in the state (`plan/revocation.ts`).
  */
 
-import { readFile } from 'node:fs/promises';
 import { isAbsolute, join, resolve } from 'node:path';
 import { uniq } from 'es-toolkit/array/uniq';
 import { uniqBy } from 'es-toolkit/array/uniqBy';
 import { WizardError } from '../../../base/errors.ts';
 import { formatCount, formatList } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
+import { MAX_BYTES } from '../../../base/limits.ts';
 import { quote } from '../../../base/quote.ts';
+import { readFileOrPipe, readUtf8 } from '../../../base/regular-file.ts';
 import { formatOwnCommand, formatRetry } from '../../../base/suggested-command.ts';
 import { readRecord } from '../../../engine/applied-record.ts';
 import type { Operation } from '../../../engine/options.ts';
@@ -212,7 +213,9 @@ async function findCertificates(
   const exportedPaths = log.flatMap((each) =>
     each.copies.flatMap(({ to }) => (isAbsolute(to) ? join(to, `${client}.pem`) : [])),
   );
-  const exportedPems = await Promise.all(uniq(exportedPaths).map((path) => readFile(path, 'utf8').catch(() => '')));
+  const exportedPems = await Promise.all(
+    uniq(exportedPaths).map((path) => readUtf8(path, MAX_BYTES.pem).catch(() => '')),
+  );
   // The client certificates that were issued for the members' hosts. Their ids are such as `pi1/client`.
   const hostPems = Object.entries(issued).flatMap(([id, { certificatePem }]) =>
     /\/(?:client|apiserver)$/.test(id) ? certificatePem : [],
@@ -235,7 +238,7 @@ async function findCertificates(
 /** @throws WizardError `bad-input` for a file without a certificate */
 async function readCertificateFiles(files: readonly string[]): Promise<CertificateInfo[]> {
   const read = async (file: string) => {
-    const bytes = await readFile(expandHome(file)).catch((cause: Error) => {
+    const { bytes } = await readFileOrPipe(expandHome(file), MAX_BYTES.pem).catch((cause: Error) => {
       throw new WizardError('bad-input', t`Could not read ${file}.`, { why: cause.message, cause });
     });
     const [leaf] = readPkiFile(bytes).certificates;

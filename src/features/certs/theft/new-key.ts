@@ -4,12 +4,13 @@
  */
 
 import { existsSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { uniq } from 'es-toolkit/array/uniq';
 import { formatList } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
+import { MAX_BYTES } from '../../../base/limits.ts';
 import { quote } from '../../../base/quote.ts';
+import { readUtf8 } from '../../../base/regular-file.ts';
 import type { CommandIo } from '../../../frontends/io.ts';
 import { formatKeyCopy, formatPasswordId } from '../../../hosts/auth.ts';
 import { resolveTarget, type SshTarget } from '../../../hosts/ssh-target.ts';
@@ -51,7 +52,7 @@ async function chooseKeyFile({ identityFiles }: SshTarget, stolen: string): Prom
   const paths = identityFiles.map(({ path }) => path);
   for (const path of paths) {
     if (!existsSync(path)) return { path, isNew: true };
-    const publicKey = await readFile(`${path}.pub`, 'utf8').catch(() => undefined);
+    const publicKey = await readUtf8(`${path}.pub`, MAX_BYTES.pem).catch(() => undefined);
     if (publicKey !== undefined && !publicKey.includes(stolen)) return { path, isNew: false };
   }
   return { path: paths[0] ?? '', isNew: true };

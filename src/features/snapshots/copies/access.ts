@@ -3,9 +3,10 @@
  * for the destination. They are generated or asked for on this computer, and kept in its state folder.
  */
 import { randomBytes } from 'node:crypto';
-import { readFile } from 'node:fs/promises';
 import { asWizardError, WizardError } from '../../../base/errors.ts';
 import { t } from '../../../base/language.ts';
+import { MAX_BYTES } from '../../../base/limits.ts';
+import { readUtf8 } from '../../../base/regular-file.ts';
 import { registerSecret } from '../../../base/secrets/known.ts';
 import type { CopySecrets } from '../../../etcd/host-timers.ts';
 import type { CommandIo } from '../../../frontends/io.ts';
@@ -170,7 +171,7 @@ async function listHostKeys(
   // A key that is stored without a port counts, too.
   const names = [target.knownHostsPort, 22].map((each) => formatKnownHostsName(target.knownHostsHost, each));
   const files = [...target.knownHostsFiles, io.paths.knownHosts];
-  const texts = await Promise.all(files.map((file) => readFile(file, 'utf8').catch(() => '')));
+  const texts = await Promise.all(files.map((file) => readUtf8(file, MAX_BYTES.settings).catch(() => '')));
   const entries = texts.flatMap((text, index) => parseKnownHosts(text, files[index] ?? ''));
   // Entries with a marker (@revoked, @cert-authority) are not host keys to trust.
   const acceptedKeys = dropReplaced(entries, formatKnownHostsName(target.knownHostsHost, target.knownHostsPort)).filter(

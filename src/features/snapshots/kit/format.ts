@@ -8,8 +8,9 @@ import { buffer } from 'node:stream/consumers';
 import { Decrypter, Encrypter } from 'age-encryption';
 import { WizardError } from '../../../base/errors.ts';
 import { t } from '../../../base/language.ts';
+import { MAX_BYTES } from '../../../base/limits.ts';
 import { readTar, streamTar } from '../../../engine/archive/stream.ts';
-import { MAX_PACKED_BYTES, type PackedCluster } from '../../../state/pack.ts';
+import type { PackedCluster } from '../../../state/pack.ts';
 import { type DataFile, readFileParts, statData } from '../file/data-file.ts';
 import { Spool, type Target } from '../file/spool.ts';
 
@@ -125,7 +126,7 @@ export async function readKit(
         continue;
       }
       smallBytes += size + name.length;
-      if (smallBytes > MAX_PACKED_BYTES) throw createDamageError(path);
+      if (smallBytes > MAX_BYTES.pack) throw createDamageError(path);
       files.set(name, await buffer(parts));
     }
   } catch (thrown) {

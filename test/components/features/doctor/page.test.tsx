@@ -1,9 +1,10 @@
 /** Where a diagnosis starts: the doctor's menu, its form and the field for pasted logs. */
 
 import { describe, expect, test, vi } from 'vitest';
+import { MAX_COUNT } from '../../../../src/base/limits.ts';
 import type { DoctorServices } from '../../../../src/doctor/guide/services.ts';
 import { fakeReport } from '../../../terminal/fixtures/doctor.ts';
-import { KEY, paste } from '../../draw.tsx';
+import { KEY, paste, settle } from '../../draw.tsx';
 import { show } from './show.tsx';
 
 describe('the doctor’s start screen', () => {
@@ -97,6 +98,17 @@ describe('the doctor’s paste field', () => {
     await screen.press(KEY.enter);
     await screen.shows('What was pasted');
     expect(explain).toHaveBeenCalledWith(log, undefined);
+  });
+
+  test('refuses a paste beyond the limit instead of explaining a part', async () => {
+    const explain = explaining();
+    const screen = await opened(explain);
+    await screen.press(paste(`one\n${'x'.repeat(MAX_COUNT.pastedCharacters)}`), KEY.enter);
+    await screen.shows('8 million');
+    await settle(500);
+    await screen.press(KEY.clear, 'x', KEY.enter);
+    await screen.shows('What was pasted');
+    expect(explain.mock.calls).toEqual([['x', undefined]]);
   });
 
   test('keeps line breaks as text if the terminal does not mark pastes', async () => {

@@ -1,0 +1,42 @@
+/** The table in docs/limits.md. */
+
+import { formatBytes } from '../base/format.ts';
+import { MAX_BYTES, MAX_COUNT } from '../base/limits.ts';
+
+const size = (name: keyof typeof MAX_BYTES): string => formatBytes(MAX_BYTES[name]);
+const count = (name: keyof typeof MAX_COUNT): string => MAX_COUNT[name].toLocaleString('en');
+
+const listRows = (): [input: string, limit: string][] => [
+  [
+    'A profile or answers file',
+    `${size('profile')}, ${count('profileValues')} keys and values, ${count('profileLevels')} levels of nesting`,
+  ],
+  [
+    'A cluster',
+    `${count('hosts')} hosts with ${count('hostNames')} DNS names each, ${count('clients')} clients, ${count('extraNames')} extra certificate names`,
+  ],
+  ['A host list', `${size('hostList')}, ${count('hostListLines')} lines`],
+  ['YAML aliases in these files', `${count('yamlAliases')} repetitions`],
+  ['Any other YAML or JSON', `${count('yamlLevels')} levels of nesting`],
+  ['A certificate, bundle, private key or SSH key', `${size('pem')}, ${count('pemBlocks')} PEM blocks`],
+  ['A file with a password, passphrase or token', size('secret')],
+  ['A piped answer to a question', size('answer')],
+  ['SSH’s configuration, known and revoked host keys, and other system files', size('settings')],
+  [
+    'A client’s configuration for `doctor --client`',
+    `${size('clientConfig')}, ${count('clientEndpoints')} etcd endpoints`,
+  ],
+  ['A log for `doctor --explain`', size('log')],
+  ['A paste into the doctor’s text field', `${count('pastedCharacters')} characters`],
+  ['A pack, or a recovery kit without its snapshot', `${size('pack')}, also after unpacking`],
+  ['A file in the state folder', size('state')],
+  [
+    'An etcd release archive',
+    `${size('archive')}; unpacked, ${size('unpackedArchive')} and ${count('archiveEntries')} files`,
+  ],
+  ['A reply from Vault', size('vaultReply')],
+  ['The output of a command on a host', size('commandOutput')],
+];
+
+export const renderLimitsTable = (): string =>
+  ['| Input | Limit |', '|---|---|', ...listRows().map((row) => `| ${row.join(' | ')} |`)].join('\n');

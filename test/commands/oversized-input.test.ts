@@ -1,0 +1,45 @@
+/** Input beyond a limit is refused with its name and the limit. */
+
+import { truncateSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { MAX_BYTES } from '../../src/base/limits.ts';
+import { readLocalFile } from '../../src/doctor/gather/client.ts';
+import { readSecretFile } from '../../src/state/secret-file.ts';
+import { Home } from '../support/home.ts';
+
+const home = new Home();
+const huge = join(home.path, 'huge');
+// A sparse file takes no space.
+writeFileSync(huge, '', { mode: 0o600 });
+truncateSync(huge, 2 ** 30);
+
+it.each([
+  [['health', '--endpoints', 'https://127.0.0.1:1', '--cacert', huge], '1 MiB'],
+  [['health', '--endpoints', 'https://127.0.0.1:1', '--cacert', '/dev/zero'], '1 MiB'],
+  [['profile', 'import', huge], '64 MiB'],
+  [['plan', huge], '1 MiB'],
+  [['new', '--save-only', '--answers', huge], '1 MiB'],
+  [['doctor', '--client', huge], '512 KiB'],
+])('%j is refused', async (args, limit) => {
+  const { code, stderr } = await home.run(args);
+  expect([code, stderr]).toEqual([65, expect.stringContaining(limit)]);
+  expect(stderr).toContain(args.at(-1));
+});
+
+it('a piped answer without an end is refused', async () => {
+  const { code, stderr } = await home.run(['new', '--plain'], { input: 'x'.repeat(MAX_BYTES.answer + 1) });
+  expect([code, stderr]).toEqual([65, expect.stringContaining('1 MiB')]);
+});
+
+it.each([huge, '/dev/zero'])('the secret file %s is refused', async (path) => {
+  await expect(readSecretFile(path)).rejects.toMatchObject({
+    code: 'bad-input',
+    why: expect.stringContaining('1 MiB'),
+  });
+});
+
+it('the doctor takes a huge certificate file for oversized, not for forbidden', async () => {
+  const { evidence } = await readLocalFile(huge);
+  expect([evidence.form, evidence.unreadable]).toEqual(['oversized', undefined]);
+});
