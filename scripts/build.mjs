@@ -153,6 +153,16 @@ const quickRows = {
   },
 };
 
+/** Ink keeps up to 8,192 texts in each of two caches: megabytes of rows that a live screen never draws again. */
+const smallTextCaches = {
+  name: 'small-text-caches',
+  setup(builder) {
+    builder.onLoad({ filter: /ink[\\/]build[\\/](measure|wrap)-text\.js$/ }, ({ path }) =>
+      withLines(path, /maxSize: 4096/, 'maxSize: 128'),
+    );
+  },
+};
+
 /** A run needs one language at most. */
 const cataloguesApart = {
   name: 'catalogues-apart',
@@ -162,7 +172,7 @@ const cataloguesApart = {
 };
 
 /** Screen tests draw with the same Ink as the command. */
-export const inkPlugins = [inkWithoutTools, quickWidths, quickStyles, quickRows];
+export const inkPlugins = [inkWithoutTools, quickWidths, quickStyles, quickRows, smallTextCaches];
 
 export const plugins = [stubs, yogaWithoutFetch, ...inkPlugins, cataloguesApart, scriptsForEsbuild];
 

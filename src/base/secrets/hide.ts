@@ -16,8 +16,12 @@ export const HIDDEN = '[left out]';
 export function hideSecrets(text: string): string {
   if (text.length > MAX_CACHED_LENGTH) return hide(text);
   // A newly registered secret makes the cached results stale.
-  if (cache.size >= MAX_CACHE_SIZE || cachedChangeCount !== countChanges()) cache.clear();
-  cachedChangeCount = countChanges();
+  const isStale = cachedChangeCount !== countChanges();
+  if (isStale || cache.size >= MAX_CACHE_SIZE || performance.now() - clearedAt > MAX_CACHE_AGE_MS) {
+    cache.clear();
+    cachedChangeCount = countChanges();
+    clearedAt = performance.now();
+  }
   const cachedResult = cache.get(text);
   if (cachedResult !== undefined) return cachedResult;
   const result = hide(text);
@@ -42,7 +46,10 @@ export const looksSecret = (text: string): boolean => hideByFormatOrName(text) !
 const cache = new Map<string, string>();
 const MAX_CACHED_LENGTH = 200;
 const MAX_CACHE_SIZE = 4000;
+/** A live screen would otherwise collect its past measurements for hours. */
+const MAX_CACHE_AGE_MS = 60_000;
 let cachedChangeCount = 0;
+let clearedAt = 0;
 
 /** Whether {@link hideSecrets} would change the text. */
 export const hasSecret = (text: string): boolean => hideSecrets(text) !== text;
