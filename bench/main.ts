@@ -10,7 +10,6 @@ import { clients } from './clients.ts';
 import { explain } from './explain.ts';
 import { firstEvening } from './first-evening.ts';
 import { homeScreen } from './home-screen.ts';
-import { longPane } from './long-pane.ts';
 import { manyHosts } from './many-hosts.ts';
 import { defaultPath, newCluster } from './new-cluster.ts';
 import { writeSection } from './page.ts';
@@ -19,6 +18,7 @@ import { formatTable, type Row, table } from './report.ts';
 import { restoreKeys } from './restore-keys.ts';
 import { runningCluster } from './running-cluster.ts';
 import { slips } from './slips.ts';
+import { openScreens } from './width/open-screens.ts';
 import { withoutProfile } from './without-profile.ts';
 
 type Section = 'speed' | 'pi' | 'width';
@@ -27,8 +27,6 @@ interface Part {
   /** The section of docs/benchmarks.md that gets its rows. Without one, the part writes its own or none. */
   section?: Section;
   needsLab?: boolean;
-  /** Too long for a run of all parts. */
-  isOnRequest?: boolean;
   measure(folder: string): Promise<Row[]>;
 }
 
@@ -52,7 +50,7 @@ const PARTS: Record<string, Part> = {
   },
   clients: { measure: clients },
   slips: { measure: slips },
-  hour: { needsLab: true, isOnRequest: true, measure: longPane },
+  heap: { section: 'width', needsLab: true, measure: openScreens },
 };
 
 async function measurePart({ needsLab, measure }: Part): Promise<Row[]> {
@@ -96,7 +94,7 @@ const sections: Record<Section, Row[]> = { speed: [], pi: [], width: [] };
 const measured = new Set<string>();
 let hasFailed = false;
 for (const [name, part] of Object.entries(PARTS)) {
-  if (asked.length > 0 ? !asked.includes(name) : part.isOnRequest) continue;
+  if (asked.length > 0 && !asked.includes(name)) continue;
   console.log(`\n${name}\n`);
   try {
     const rows = await measurePart(part);

@@ -1,4 +1,6 @@
 /** What the health pane costs while it polls five members every second. */
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { CLI } from '../test/lab/cli.ts';
 import type { Lab } from '../test/lab/lab.ts';
 import { sleep } from '../test/setup/process.ts';
@@ -10,10 +12,11 @@ import { withSetup } from './setup.ts';
 /** V8 keeps compiling the pane's code for this long, because it runs only once a second. */
 const WARM_UP_MS = 30_000;
 
-export function openPane(lab: Lab, profile: string, cli = CLI): Pty {
-  const command = [process.execPath, cli, 'health', profile, '--watch', '--interval', '1'];
-  return new Pty(command, lab.controller.env(), ['ip', 'netns', 'exec', lab.ns]);
-}
+/** Built by scripts/bench.mjs, beside the bundle of this file. */
+const BARE_PANE = fileURLToPath(new URL('bare-pane.cjs', import.meta.url));
+
+const open = (lab: Lab, ...args: string[]): Pty =>
+  new Pty([process.execPath, ...args], lab.controller.env(), ['ip', 'netns', 'exec', lab.ns]);
 
 /** Memory rises and falls with garbage collection, so it is read every few seconds. */
 const STEP_SECONDS = 5;
@@ -40,9 +43,13 @@ export const healthPane = (seconds: number): Promise<Row[]> =>
     const released = await findPrevious();
     const profile = await lab.controller.profile({ snapshots: {} });
     await wizard(['replay', profile, '--yes']);
-    const [present, previous] = await Promise.all([
-      measurePane(openPane(lab, profile), seconds),
-      measurePane(openPane(lab, profile, released), seconds),
+    const watch = ['health', profile, '--watch', '--interval', '1'];
+    const state = join(lab.controller.home, '.local/state/etcd-wizard/homelab');
+    const urls = lab.hosts.map(({ address }) => `https://${address}:2379`);
+    const [present, previous, bare] = await Promise.all([
+      measurePane(open(lab, CLI, ...watch), seconds),
+      measurePane(open(lab, released, ...watch), seconds),
+      measurePane(open(lab, BARE_PANE, state, ...urls), seconds),
     ]);
     return [
       limitRow('**health pane**, five members every second: CPU', present.cpuPercent, 3, '% of a core'),
@@ -50,5 +57,6 @@ export const healthPane = (seconds: number): Promise<Row[]> =>
       limitRow('… output', present.bytesPerSecond, 1000, 'B/s'),
       limitRow('… resident memory', present.residentMb, 90, 'MB'),
       previousFactorRow(present.residentMb / previous.residentMb),
+      { what: '… floor: Node, one line of Ink and five TLS connections', measured: `${bare.residentMb.toFixed(0)} MB` },
     ];
   });
