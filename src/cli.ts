@@ -19,6 +19,7 @@ import { VERSION } from './base/version.ts';
 import { VAULT_VARIABLE } from './ca/vault/secrets.ts';
 import type { CommandIo, GlobalFlags, Secrets } from './frontends/io.ts';
 import { writeBetweenPrompts } from './frontends/plain/held-output.ts';
+import { handleSignals, leaveThreads } from './frontends/signals.ts';
 import { AcceptedSecrets } from './hosts/prompter.ts';
 import { controllerPaths, expandHome } from './state/paths.ts';
 import { toAscii } from './terminal/ascii.ts';
@@ -39,7 +40,7 @@ export async function main(): Promise<void> {
   process.exitCode = EXIT.failed;
   const { stdin, stdout, stderr, env: environment } = process;
   const interruption = new AbortController();
-  handleSignals(interruption);
+  const abandoned = handleSignals(interruption, { print: createPrinter(stderr, NO_FLAGS), exit });
   process.on('uncaughtException', reportCrash);
   let writeError: NodeJS.ErrnoException | undefined;
   for (const stream of [stdout, stderr])
@@ -55,20 +56,36 @@ export async function main(): Promise<void> {
   const argv = process.argv.slice(2).map((word) => (isWindows() ? expandHome(word) : word));
   if (isSea()) setExecutable(process.argv0);
   await loadUserLanguage({ argv: listOwnWords(argv), environment, isUnicodeTerminal: stdout.isTTY && hasUnicode });
-  const code = await runCommandLine({ argv, environment, stdin, stdout, stderr, signal: interruption.signal });
+  const code = await runCommandLine({
+    argv,
+    environment,
+    stdin,
+    stdout,
+    stderr,
+    signal: interruption.signal,
+    abandoned,
+  });
   await waitForDrain(stdout);
   // Output that could not be written (a full disk behind `>`) is a failure.
-  process.exit(writeError === undefined ? code : EXIT.failed);
+  exit(writeError === undefined ? code : EXIT.failed);
+}
+
+function exit(code: number): never {
+  // The earlier listeners restore the terminal.
+  process.once('exit', leaveThreads);
+  process.exit(code);
 }
 
 interface Invocation extends Pick<CommandIo, 'stdin' | 'stdout' | 'stderr' | 'signal'> {
   argv: readonly string[];
   /** `runCommandLine` removes the secrets from it. */
   environment: NodeJS.ProcessEnv;
+  /** Its error ends the command line without waiting for the command. */
+  abandoned?: Promise<never>;
 }
 
 /** Runs a command line; an error is printed and becomes the exit code. */
-export async function runCommandLine({ argv, environment, ...streams }: Invocation): Promise<number> {
+export async function runCommandLine({ argv, environment, abandoned, ...streams }: Invocation): Promise<number> {
   const { stdin, stdout, stderr } = streams;
   const secrets = takeSecrets(environment);
   registerSecretsInArguments(argv);
@@ -96,11 +113,11 @@ export async function runCommandLine({ argv, environment, ...streams }: Invocati
     program: isSea() ? [process.execPath] : process.argv.slice(0, 2),
   });
   try {
-    const ownCode =
+    const command =
       argv.length === 0
-        ? await (await import('./commands/app/run.ts')).runApp(makeIo(NO_FLAGS))
-        : await (await import('./commands/program.ts')).runProgram(argv, makeIo);
-    return outcomes.getExitCode(ownCode);
+        ? (await import('./commands/app/run.ts')).runApp(makeIo(NO_FLAGS))
+        : (await import('./commands/program.ts')).runProgram(argv, makeIo);
+    return outcomes.getExitCode(await Promise.race([command, abandoned ?? command]));
   } catch (thrown) {
     return await reportError(thrown, makeIo(readErrorFlags(listOwnWords(argv))));
   }
@@ -221,19 +238,6 @@ function writeAsAscii(stream: NodeJS.WriteStream): void {
   stream.write = (chunk: unknown, ...more: unknown[]) =>
     // Three dots are wider than the ellipsis. Plain lines have no columns that this could shift.
     write(typeof chunk === 'string' ? toAscii(chunk.replaceAll('…', '...')) : chunk, ...more);
-}
-
-/**
- * The first signal ends the run cleanly, and the second exits at once. SIGHUP never counts as the second: both the
- * kernel and the shell send it when a terminal closes.
- */
-function handleSignals(interruption: AbortController): void {
-  for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
-    process.on(name, () => {
-      if (interruption.signal.aborted && name !== 'SIGHUP') process.exit(EXIT.interrupted);
-      interruption.abort();
-    });
-  }
 }
 
 /** Identifies this process in locks on hosts. */

@@ -1,6 +1,9 @@
 /** Locks all hosts for the duration of a run. */
 
 import { asWizardError } from '../base/errors.ts';
+import { formatList } from '../base/format.ts';
+import { delayExit } from '../base/interruption.ts';
+import { t } from '../base/language.ts';
 import { forEachHost } from '../base/parallel.ts';
 import { type HeldLock, takeLock } from '../hosts/lock.ts';
 import type { Transport } from '../hosts/transport.ts';
@@ -29,6 +32,7 @@ export async function withLocks<T>(
 ): Promise<T> {
   // An embedded cluster runs on this computer for a single run, so it needs no locks.
   if (options.embedded) return work(options.signal, options.transports, []);
+  using _ = delayExit(t`the current steps on ${formatList([...options.transports.keys()])}`);
   const run = await options.runId?.();
   const locks = await takeLocks(options, run);
   const lockLost = new AbortController();

@@ -9,7 +9,7 @@ import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { cleanLine } from '../base/clean.ts';
-import { WizardError } from '../base/errors.ts';
+import { createInterruptedError, WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
 import { quoteAll } from '../base/quote.ts';
 import { dropSecretVariables } from '../base/secrets/names.ts';
@@ -80,7 +80,9 @@ async function runSshG(
     });
     return splitLines(stdout).map((line) => parseLine(line, home));
   } catch (thrown) {
-    const cause = thrown as NodeJS.ErrnoException & { stderr?: string };
+    const cause = thrown as NodeJS.ErrnoException & { stderr?: string; signal?: string };
+    // The terminal sends Ctrl-C to ssh too.
+    if (cause.signal === 'SIGINT') throw createInterruptedError({ cause });
     if (cause.code === 'ENOENT' || cause.code === 'EACCES') return undefined;
     throw new WizardError('bad-input', t`ssh cannot read its configuration.`, {
       // The next line only says that ssh stops there.

@@ -3,6 +3,7 @@
 import { cleanLine } from '../../base/clean.ts';
 import { asWizardError, EXIT, WizardError } from '../../base/errors.ts';
 import { formatList } from '../../base/format.ts';
+import { delayExit } from '../../base/interruption.ts';
 import { t } from '../../base/language.ts';
 import { nameProgram } from '../../base/program-name.ts';
 import { quote } from '../../base/quote.ts';
@@ -259,6 +260,8 @@ function describeNextStep({ login, membersRejectEachOther, rejections }: WatchRe
 
 /** @returns 0 no client was rejected, 5 one was */
 export async function runWatch(io: CommandIo, target: WatchTarget, options: InspectOptions): Promise<number> {
+  // Ctrl-C only ends the watching. The report follows.
+  using _ = delayExit(t`the last lines of the logs`);
   const result = await watchClients(io, target, {
     ...options,
     hasFlags: true,

@@ -6,6 +6,7 @@
 import { join } from 'node:path';
 import type { AppOperation } from '../../../components/operations.ts';
 import { WizardError } from '../../base/errors.ts';
+import { delayExit } from '../../base/interruption.ts';
 import { t } from '../../base/language.ts';
 import { isWindows } from '../../base/system.ts';
 import { createOwnSource } from '../../ca/own.ts';
@@ -55,6 +56,7 @@ export async function startCluster(
   if (!parsed.ok) throw new Error(t`the sandbox profile is invalid: ${JSON.stringify(parsed.problems)}`);
   const { profile } = parsed;
   const folder = await createRunFolder(io.paths.cache);
+  const delay = delayExit(t`the members on this computer to stop`);
   const embedded: Embedded = { root: folder.path, etcdPath: etcd.path, etcdVersion: etcd.version };
   const service = new EmbeddedService(embedded);
   const state = new ClusterState(join(folder.path, 'state'), TRY_NAME);
@@ -105,6 +107,7 @@ export async function startCluster(
       );
       await service.stopAll();
       await folder.remove();
+      delay[Symbol.dispose]();
     },
   };
   try {

@@ -1,10 +1,12 @@
 /** `profile edit`: opens a copy of the profile in the user's editor. The copy replaces the profile once it is valid. */
+
 import { spawn } from 'node:child_process';
 import { realpath, rename, rm, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { legacyHookDecode } from '@exodus/bytes/encoding-lite.js';
 import { cleanLine } from '../../base/clean.ts';
 import { asWizardError, EXIT, WizardError } from '../../base/errors.ts';
+import { delayExit } from '../../base/interruption.ts';
 import { t } from '../../base/language.ts';
 import { MAX_BYTES } from '../../base/limits.ts';
 import { quote } from '../../base/quote.ts';
@@ -114,6 +116,7 @@ async function runEditor(environment: CommandIo['environment'], file: string): P
     configuredEditor || DEFAULT_EDITOR,
     (name) => environment[name],
   );
+  using _ = delayExit(t`the editor`);
   const start = (name: string) =>
     new Promise<string | number>((resolve, reject) => {
       const child = spawn(name, [...args, file], { stdio: 'inherit', env: { ...environment } });

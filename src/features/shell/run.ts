@@ -1,8 +1,10 @@
 /** `shell`: a shell with everything that etcdctl needs for one cluster. */
+
 import { execFile, spawn } from 'node:child_process';
 import { constants } from 'node:os';
 import { delimiter } from 'node:path';
 import { asWizardError, EXIT, WizardError } from '../../base/errors.ts';
+import { delayExit } from '../../base/interruption.ts';
 import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
 import { findNewestPatch } from '../../etcd/release-table.ts';
@@ -132,12 +134,13 @@ const findShell = ({ environment }: CommandIo): string =>
   process.platform === 'win32' ? (environment.COMSPEC ?? 'cmd.exe') : (environment.SHELL ?? '/bin/sh');
 
 /** @returns the exit code as a shell reports it */
-function runProgram(program: string, args: readonly string[], env: NodeJS.ProcessEnv): Promise<number> {
+async function runProgram(program: string, args: readonly string[], env: NodeJS.ProcessEnv): Promise<number> {
+  using _ = delayExit(program);
   const child = spawn(program, args, { env, stdio: 'inherit' });
   // Ctrl-C reaches the child from the terminal, but the SIGTERM of `timeout --foreground` or `kill` does not.
   const passOn = (signal: NodeJS.Signals) => void child.kill(signal);
   process.on('SIGTERM', passOn);
-  return new Promise<number>((resolve, reject) => {
+  return await new Promise<number>((resolve, reject) => {
     child.on('error', (cause) =>
       reject(new WizardError('usage', t`${program} could not be started.`, { why: cause.message, cause })),
     );

@@ -5,6 +5,7 @@ import { legacyHookDecode } from '@exodus/bytes/encoding-lite.js';
 import { uniq } from 'es-toolkit/array/uniq';
 import { cleanLine } from '../../../base/clean.ts';
 import { asWizardError, WizardError } from '../../../base/errors.ts';
+import { parseInterruptibly } from '../../../base/interruption.ts';
 import { t } from '../../../base/language.ts';
 import { MAX_BYTES, MAX_COUNT } from '../../../base/limits.ts';
 import { quote } from '../../../base/quote.ts';
@@ -229,7 +230,7 @@ async function testSettings(
   options: InspectOptions,
 ): Promise<ClientInspection> {
   const { profile, ssh, changeForInstalledFiles } = given;
-  if (isMemberSettings(text, file)) throw new MemberSettingsError(text);
+  if (await parseInterruptibly(text.length, () => isMemberSettings(text, file))) throw new MemberSettingsError(text);
   // The variables of this computer say nothing about another host.
   const environment = host.name === undefined ? io.environment : {};
   const shell = given.shell && (await resolveShell(host, given.shell));

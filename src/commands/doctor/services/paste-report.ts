@@ -2,6 +2,7 @@
  * Builds the app's report on a pasted text: its diagnosis, the cluster that it is about, and the client settings in it.
  */
 
+import { parseInterruptibly } from '../../../base/interruption.ts';
 import { t } from '../../../base/language.ts';
 import { findEtcdctlCommand, findScriptCommand } from '../../../doctor/client/pasted-command.ts';
 import { CLIENTS, readClientConfigs } from '../../../doctor/client/read/index.ts';
@@ -24,7 +25,7 @@ export async function buildPasteReport(
   text: string,
   defaultTarget: ClusterTarget,
 ): Promise<DoctorReport> {
-  const explained = { ...explainText(text, { now: Date.now() }), text };
+  const explained = await parseInterruptibly(text.length, () => ({ ...explainText(text, { now: Date.now() }), text }));
   const { evidence, diagnosis } = explained;
   const saved = await listSavedClusters(io);
   const openedCluster = 'profile' in defaultTarget ? defaultTarget.profile : undefined;
@@ -41,7 +42,7 @@ export async function buildPasteReport(
   const suggestedTarget = profile === undefined ? targetWithoutProfile : { profile };
   const { program } = evidence;
   const usualConfigGlobs = CLIENTS.find((each) => each.program.id === program?.id)?.paths;
-  const settings = findSettings(text) ?? findScriptCommand(text);
+  const settings = await parseInterruptibly(text.length, () => findSettings(text) ?? findScriptCommand(text));
   const offersCheck = openedCluster !== undefined || settings !== undefined || showsFault(diagnosis);
   return {
     ...report,

@@ -5,6 +5,7 @@
 
 import { basename, dirname, resolve } from 'node:path/posix';
 import { uniq } from 'es-toolkit/array/uniq';
+import { parseInterruptibly } from '../../../base/interruption.ts';
 import type { ContainerRecord } from '../../../hosts/discovery/container-record.ts';
 import type { ClientFileRole } from '../../client/evidence.ts';
 import { readClientText } from '../../client/read/index.ts';
@@ -98,7 +99,7 @@ async function readWithFiles(host: ClientHost, givenText: string, options: Clien
       values: new Set<string>(),
       containers: false,
     };
-    const result = readClientText(text, {
+    const readOptions: ReadOptions = {
       ...options,
       files,
       requestFile: (path) => wanted.files.add(path),
@@ -118,7 +119,8 @@ async function readWithFiles(host: ClientHost, givenText: string, options: Clien
         wanted.roles.add(path);
         return roles.get(path);
       },
-    });
+    };
+    const result = await parseInterruptibly(text.length, () => readClientText(text, readOptions));
     const newFiles = listNew(wanted.files, files, MAX_FILES);
     const newFolders = listNew(wanted.folders, folders, MAX_FILES);
     const newRoles = listNew(wanted.roles, roles, MAX_INSPECTED);

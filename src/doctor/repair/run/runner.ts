@@ -6,6 +6,7 @@
 import { uniqBy } from 'es-toolkit/array/uniqBy';
 import { cleanLine } from '../../../base/clean.ts';
 import { asWizardError, createInterruptedError, WizardError } from '../../../base/errors.ts';
+import { delayExit } from '../../../base/interruption.ts';
 import { t } from '../../../base/language.ts';
 import { MAX_BYTES } from '../../../base/limits.ts';
 import { readUtf8 } from '../../../base/regular-file.ts';
@@ -100,6 +101,7 @@ export class RepairRunner {
 
   /** @throws WizardError `interrupted`; `partly-applied` if a member does not come back as it was. Any other failure is a result. */
   async run(step: Step): Promise<TaskResult> {
+    using _ = delayExit(t`the current step of the repair`);
     await this.#comparison.beforeStep();
     const result = await this.#runTasks(step.tasks);
     await this.#comparison.afterStep(step, result);
