@@ -55,7 +55,15 @@ export function editText(state: TextState, key: Key): TextState | undefined {
     case 'ctrl-k':
       return result(before, []);
     case 'ctrl-w':
-      return result([...before.join('').replace(/\S*\s*$/, '')], after);
+      return result(
+        [
+          ...before
+            .join('')
+            .trimEnd()
+            .replace(/(?<!\S)\S*$/, ''),
+        ],
+        after,
+      );
     default:
       return undefined;
   }
@@ -87,7 +95,7 @@ export function completePath(state: TextState): TextState {
 
 /** Removes control and invisible characters, and replaces line breaks and tabs by spaces. */
 function cleanInput(text: string): { text: string; warning?: string } {
-  const singleLine = text.replace(/\s*[\n\t]\s*/g, ' ');
+  const singleLine = text.replace(/\s+/g, (space) => (/[\n\t]/.test(space) ? ' ' : space));
   if (!isHostile(singleLine)) return { text: singleLine };
   const kept = [...singleLine].filter((character) => cleanLine(character) === character);
   const removedCount = [...singleLine].length - kept.length;

@@ -39,15 +39,13 @@ export const TOO_MANY_ALIASES = t`The aliases (*name) expand too much: the limit
 /** The name of the first alias inside its own anchor, which would expand forever. */
 export function findEndlessAlias(document: Document): string | undefined {
   let aliasName: string | undefined;
-  visit(document, {
-    Alias(_key, alias, path) {
-      // A cheap test first: does any ancestor have an anchor of this name?
-      if (!path.some((node) => isNode(node) && !isAlias(node) && node.anchor === alias.source)) return undefined;
-      const target = alias.resolve(document);
-      if (target === undefined || !path.some((node) => node === target)) return undefined;
-      aliasName = alias.source;
-      return visit.BREAK;
-    },
+  // The library's `resolve` would search the whole document for each alias.
+  const anchors = new Map<string, unknown>();
+  visit(document, (_key, node, path) => {
+    if (isNode(node) && !isAlias(node) && node.anchor !== undefined) anchors.set(node.anchor, node);
+    if (!isAlias(node) || !path.some((outer) => outer === anchors.get(node.source))) return undefined;
+    aliasName = node.source;
+    return visit.BREAK;
   });
   return aliasName;
 }

@@ -4,6 +4,7 @@ import { pipeline, Readable } from 'node:stream';
 import { TextDecoder } from 'node:util';
 import { createGunzip } from 'node:zlib';
 import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js';
+import { parseInterruptibly } from '../base/interruption.ts';
 import { t } from '../base/language.ts';
 import { CATALOGUE } from './catalogue.ts';
 import { findExpected, findProse } from './context/prose.ts';
@@ -36,7 +37,9 @@ export async function explainStream(
 ): Promise<{ evidence: Evidence; diagnosis: Diagnosis }> {
   const collector = new LogCollector(origin);
   let decoder: TextDecoder | undefined;
+  let size = 0;
   for await (const chunk of decompress(chunks)) {
+    size += chunk.length;
     if (typeof chunk === 'string') collector.push(chunk);
     else {
       decoder ??= new TextDecoder(getBOMEncoding(chunk) ?? 'utf-8');
@@ -44,7 +47,7 @@ export async function explainStream(
     }
   }
   if (decoder !== undefined) collector.push(decoder.decode());
-  return diagnoseLines(collector, origin);
+  return parseInterruptibly(size, () => diagnoseLines(collector, origin));
 }
 
 /** Decompresses rotated logs (gzip). A truncated archive yields the part before the cut. */
@@ -130,6 +133,9 @@ function classifyLines(
   const isProse = isWrittenByUser.map((isWritten, index) => isWritten && isExpected[index] !== true);
   const isSetting = findSettings(paste);
   const userContext = readUserContext(paste, isProse);
+  const outputsByRow = new Map(
+    outputs.flatMap((output) => output.rows.map((_, index) => [output.end - index, output])),
+  );
   const expectedLines = new Set<LogLine>();
   // `paste` is empty for a text that was too long to keep. Rows count from 1, the arrays above from 0.
   for (const line of paste.length === 0 ? [] : lines) {
@@ -140,7 +146,10 @@ function classifyLines(
     if (isProse[row - 1] === true) markAsProse(line);
     if (isSetting[row - 1] === true) Object.assign(line, { isSetting: true, error: '' });
     // Adds what the command above the line shows about its origin. A host that the line names itself is kept.
-    Object.assign(line, { ...findPlace(line, row, outputs), ...(line.host !== undefined && { host: line.host }) });
+    Object.assign(line, {
+      ...findPlace(line, outputsByRow.get(row)),
+      ...(line.host !== undefined && { host: line.host }),
+    });
   }
   return { actualLines: lines.filter((line) => !expectedLines.has(line)), userContext };
 }
@@ -153,8 +162,8 @@ function markAsProse(line: LogLine): void {
 
 /** The line "EOF" that ends `cat <<EOF` is not an error. */
 function dropEndMarks(lines: readonly LogLine[]): LogLine[] {
-  const marks = lines.flatMap(({ raw }) => /<<-?\s?["'\\]?(\w+)/.exec(raw)?.[1] ?? []);
-  return lines.filter(({ raw }) => !marks.includes(raw));
+  const marks = new Set(lines.flatMap(({ raw }) => /<<-?\s?["'\\]?(\w+)/.exec(raw)?.[1] ?? []));
+  return lines.filter(({ raw }) => !marks.has(raw));
 }
 
 /** Where K3s and kubeadm keep a client's files on every server: the folder, and the base names of the CA and client. */

@@ -30,13 +30,21 @@ export interface SourcedValue {
   from: string;
 }
 
+interface ConfigFile {
+  path: string;
+  text: string;
+  modifiedAt?: number;
+  /** For a part of a longer text, whose line numbers are reported. */
+  rowsBefore?: number;
+}
+
 export interface LaunchInput {
   /** Arguments after the program name. */
   args: readonly SourcedValue[];
   /** ETCD_ variables. The last one of a name counts. */
   environment: readonly (SourcedValue & { name: string })[];
   /** Reads the configuration file named by a flag or variable; undefined if it is missing or unreadable. */
-  configFile(path: string): { path: string; text: string; modifiedAt?: number } | undefined;
+  configFile(path: string): ConfigFile | undefined;
   /** etcd's version, if known. */
   version?: string;
 }
@@ -70,7 +78,7 @@ export function resolveSettings(input: LaunchInput): EffectiveSettings {
     if (values.at(-1)?.value === '' && !flags.values.has(flag)) variables.values.delete(flag);
   const configPath = flags.values.get('config-file')?.at(-1) ?? variables.values.get('config-file')?.at(-1);
   const file = configPath === undefined ? undefined : input.configFile(configPath.value);
-  const fileLayer = file === undefined ? undefined : parseConfigFile(file.text, file.path, version);
+  const fileLayer = file === undefined ? undefined : parseConfigFile(file, version);
   // The layers are in order of precedence, lowest first.
   const layers = [variables.values, flags.values, fileLayer?.values];
   const names = new Set(layers.flatMap((layer) => [...(layer?.keys() ?? [])]));
@@ -82,7 +90,8 @@ export function resolveSettings(input: LaunchInput): EffectiveSettings {
     const hidden = candidates.filter((each) => each !== winner);
     return winner === undefined ? [] : [{ flag, ...winner, ...(hidden.length > 0 && { hidden }) }];
   });
-  const getValue = (flag: string) => settings.find((each) => each.flag === flag)?.value;
+  const givenValues = new Map(settings.map(({ flag, value }) => [flag, value]));
+  const getValue = (flag: string) => givenValues.get(flag);
   const listValuesByPrecedence = (flag: string) => layers.flatMap((layer) => layer?.get(flag) ?? []).toReversed();
   const defaults = new Map(listDefaults(getValue, version, configPath !== undefined));
   // A flag or variable that the configuration file cancels without setting it is listed too, with its default or ''.
@@ -114,7 +123,7 @@ interface SettingsLayer {
 
 const createLayer = (): SettingsLayer => ({ values: new Map(), unknown: [] });
 const addValue = ({ values }: SettingsLayer, flag: string, value: SettingValue): void =>
-  void values.set(flag, [...(values.get(flag) ?? []), value]);
+  void values.getOrInsert(flag, []).push(value);
 
 /** Parses like Go's flag package: the first argument that is not a flag ends the flags. */
 function parseFlags(
@@ -147,16 +156,15 @@ function parseVariables(environment: LaunchInput['environment'], version: string
 }
 
 function parseConfigFile(
-  text: string,
-  filePath: string,
+  { text, path: filePath, rowsBefore = 0 }: ConfigFile,
   version: string | undefined,
 ): SettingsLayer & { broken?: string } {
   if (isNestedTooDeeply(text)) return { ...createLayer(), broken: t`it is nested too deeply` };
   const lines = new LineCounter();
-  const document = parseDocument(text, { lineCounter: lines, uniqueKeys: false });
+  const document = parseDocument(text, { lineCounter: lines, uniqueKeys: false, prettyErrors: false });
+  const getLine = (offset: number) => rowsBefore + lines.linePos(offset).line;
   const problem = document.errors[0];
-  if (problem !== undefined)
-    return { ...createLayer(), broken: t`line ${problem.linePos?.[0].line ?? 1}: ${problem.code}` };
+  if (problem !== undefined) return { ...createLayer(), broken: t`line ${getLine(problem.pos[0])}: ${problem.code}` };
   if (document.contents === null) return createLayer();
   if (!isMap(document.contents)) return { ...createLayer(), broken: t`it contains no "key: value" pairs` };
   const layer = createLayer();
@@ -166,7 +174,7 @@ function parseConfigFile(
     for (const { key, value } of node.items) {
       const { name, fileOffset } = readYamlKey(key);
       const keyPath = [...parents, name];
-      const from = `${filePath}:${lines.linePos(fileOffset).line}`;
+      const from = `${filePath}:${getLine(fileOffset)}`;
       const [topKey = ''] = keyPath.map((each) => each.toLowerCase());
       const flag = isTopLevel ? topKey : toFlagName(topKey, name.toLowerCase());
       if (!isConfigKey(keyPath, version)) layer.unknown.push({ name: keyPath.join('.'), from });

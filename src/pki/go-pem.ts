@@ -8,14 +8,12 @@ import type { PemBlock } from './pem.ts';
 const BEGIN = '-----BEGIN ';
 const END = '-----END ';
 const DASHES = '-----';
-/** Each attempt may search to the end of the file; real files have fewer blocks. */
-const MAX_ATTEMPTS = 1000;
 
 /** @param text decoded as latin1 */
 export function decodePemBlocks(text: string): PemBlock[] {
   const blocks: PemBlock[] = [];
   let offset = 0;
-  for (let tries = 0; tries < MAX_ATTEMPTS; tries++) {
+  for (;;) {
     const labelStart = text.startsWith(BEGIN, offset) ? offset + BEGIN.length : findNextLabel(text, offset);
     if (labelStart === undefined) break;
     const result = readBlockAt(text, labelStart);
@@ -57,26 +55,14 @@ function readBlockAt(text: string, from: number): { block?: PemBlock; rest: numb
     headers.push(line);
     bodyStart = next;
   }
-  // A block without headers may be empty, with END on the next line.
-  const isEmpty = headers.length === 0 && text.startsWith(END, bodyStart);
-  const bodyEnd = isEmpty ? bodyStart : text.indexOf(`\n${END}`, bodyStart);
-  // Later blocks have no END either.
-  if (bodyEnd < 0) return { rest: text.length };
-  const endMarkerStart = isEmpty ? bodyEnd : bodyEnd + 1;
+  // A dash is no base64, so the first one has to begin the END line. A search for that line could run through many blocks.
+  const endMarkerStart = text.indexOf('-', bodyStart);
+  // Only a block without headers may have END on its next line.
+  const startsLine = endMarkerStart === bodyStart ? headers.length === 0 : text[endMarkerStart - 1] === '\n';
+  if (!startsLine || !text.startsWith(END, endMarkerStart)) return { rest: bodyStart };
   const trailer = readLineAt(text, endMarkerStart + END.length);
-  // A dash is no base64. Finding one early saves decoding a body that runs on through other blocks.
-  const isWellFormed = trailer.line === `${label}${DASHES}` && !hasBetween(text, '-', bodyStart, bodyEnd);
-  const der = isWellFormed ? decodeBase64(text.slice(bodyStart, bodyEnd)) : undefined;
+  const der = trailer.line === `${label}${DASHES}` ? decodeBase64(text.slice(bodyStart, endMarkerStart)) : undefined;
   return der === undefined ? { rest: bodyStart } : { block: { label, der, headers }, rest: trailer.next };
-}
-
-/**
- * Whether the range contains the text. The search stops at the first hit, so that it does not scan up to a distant END
- * for each BEGIN.
- */
-function hasBetween(text: string, sought: string, from: number, to: number): boolean {
-  const found = text.indexOf(sought, from);
-  return found >= 0 && found < to;
 }
 
 /** Go's decoder ignores line breaks; encoding/pem also removes spaces. */

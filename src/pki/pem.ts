@@ -156,7 +156,7 @@ function createNoBlocksError(text: string, what: string): WizardError {
         `openssl base64 -d ${text.trim().includes('\n') ? '' : '-A '}-in FILE -out FILE.pem`,
       ],
     );
-  if (/^\s*Certificate:\s*\n\s*Data:/m.test(text))
+  if (/^[^\S\n\r]*Certificate:[^\S\n]*\n\s*Data:/m.test(text))
     return createPemError(
       t`This is OpenSSL’s text dump of a certificate. It does not include the certificate itself.`,
       undefined,

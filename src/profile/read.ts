@@ -193,7 +193,8 @@ function parseStrictly(
   const options = {
     schema: 'core',
     merge: false,
-    prettyErrors: true,
+    // It would copy the line for each of its errors.
+    prettyErrors: false,
     // "silent" would also accept a second document.
     logLevel: 'error',
   } as const;

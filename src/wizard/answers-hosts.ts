@@ -2,6 +2,7 @@
 
 import { isHostile } from '../base/clean.ts';
 import { t } from '../base/language.ts';
+import { MAX_COUNT } from '../base/limits.ts';
 import { isObject } from '../base/objects.ts';
 import { type SelectionOptions, selectFromLists } from './answers-selection.ts';
 import { validateLine } from './file-paths.ts';
@@ -100,6 +101,7 @@ function addParsed({ hosts, rejected, note }: ParsedHosts, where: string, parsed
 function addObject(entry: Record<string, unknown>, where: string, parsed: HostAnswers): void {
   const earlierProblemCount = parsed.problems.length;
   const report = (field: string, expected: string) => parsed.problems.push({ where: `${where}${field}`, expected });
+  if (parsed.hosts.length >= MAX_COUNT.hosts) return void report('', t`You can add at most ${MAX_COUNT.hosts} hosts.`);
   for (const key of Object.keys(entry))
     if (!FIELDS.includes(key)) report(`.${key}`, t`Unknown field; expected one of ${FIELDS.join(', ')}.`);
   const ssh = entry.ssh ?? {};

@@ -42,4 +42,4 @@ it.each<[string, string, string[]]>([
   expect(found).toEqual(expected);
 });
 
-it('decodePemBlocks stops after 1000 blocks', () => expect(decodePemBlocks(good.repeat(1001))).toHaveLength(1000));
+it('decodePemBlocks reads all blocks, as Go does', () => expect(decodePemBlocks(good.repeat(1001))).toHaveLength(1001));

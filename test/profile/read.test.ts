@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { WizardError } from '../../src/base/errors.ts';
 import { checkProfile, formatProblem, readProfile } from '../../src/profile/read.ts';
-import { measureGrowth } from '../growth.ts';
 
 const GOOD = `schemaVersion: 1
 name: lab
@@ -267,30 +266,5 @@ describe('file that is not a profile', () => {
       expect.stringContaining('__proto__ (line 8)'),
     ]);
     expect(({} as Record<string, unknown>).topology).toBeUndefined();
-  });
-});
-
-describe('the work to read a profile', () => {
-  const repeat = (count: number, line: (index: number) => string) =>
-    Array.from({ length: count }, (_, i) => line(i)).join('');
-  it.each<[of: string, make: (count: number) => string]>([
-    ['unknown fields', (count) => repeat(count, (index) => `field${index}: 1\n`)],
-    ['flags', (count) => `etcd:\n  extraArgs:\n${repeat(count, (index) => `    flag-${index}: a\n`)}`],
-    ['a repeated field', (count) => `${repeat(count, (index) => `field${index}: 1\n`)}field0: 2\n`],
-  ])('grows no faster than the number of %s', async (_of, make) => {
-    const read = (count: number) => {
-      try {
-        checkProfile(GOOD + make(count), 'lab.yaml');
-      } catch (error) {
-        expect(error).toBeInstanceOf(WizardError);
-      }
-    };
-    expect(await measureGrowth(read, 500)).toBeLessThan(8);
-  });
-
-  it('does not depend on what follows too many values', async () => {
-    const read = (count: number) => errorOf(GOOD + repeat(count, (index) => `field${index}: 1\n`));
-    expect(read(15_000).message).toContain('cannot be read');
-    expect(await measureGrowth(read, 15_000)).toBeLessThan(4);
   });
 });

@@ -6,13 +6,12 @@ import { anyOf } from '../any-of.ts';
 import type { RuleMatch } from '../causes/types.ts';
 import type { Evidence, LogLine } from '../evidence.ts';
 import { describeService, USUAL_SERVICE } from '../fix/service.ts';
+import { mapPrefixes } from '../log/common-starts.ts';
 import type { Diagnosis } from '../types.ts';
 import { quoteLine } from './patterns.ts';
 import { listSearchLinks } from './search-link.ts';
 
 const MAX_LINES = 10;
-/** Up to this length, a text is checked for lines that a terminal broke. Longer logs come from files or pipes. */
-const MAX_PASTE_LINES = 1000;
 
 /**
  * Returns the error lines that no match explains, and what the user should collect next.
@@ -23,18 +22,13 @@ export function collectUnknownLines(
   matches: readonly RuleMatch[],
   unexplained: readonly string[],
 ): Diagnosis['unknown'] {
-  const explainedLines = new Set<LogLine>(matches.flatMap((each) => each.lines ?? []));
-  // A terminal may have broken a long line. The parser then keeps both its first part and the rejoined line, so a line
-  // also counts as explained if its first part is.
-  const explainedTexts = lines.length > MAX_PASTE_LINES ? [] : [...explainedLines].map(({ raw }) => raw);
-  const isExplained = (line: LogLine): boolean =>
-    explainedLines.has(line) || explainedTexts.some((raw) => line.raw.startsWith(raw));
-  // A rejoined line is skipped, because its parts are also present as separate lines.
-  const rows = lines.length > MAX_PASTE_LINES ? [] : lines.map(({ raw }) => raw);
-  const isJoined = ({ raw }: LogLine): boolean => rows.some((row) => row.length < raw.length && raw.startsWith(row));
+  const explainedTexts = new Set(matches.flatMap((each) => each.lines ?? []).map(({ raw }) => raw));
+  // A terminal may have broken a long line. The parser then keeps both its parts and the rejoined line, which is skipped.
+  const prefixes = mapPrefixes([...lines.map(({ raw }) => raw), ...explainedTexts]);
+  const isJoined = ({ raw }: LogLine): boolean => prefixes.get(raw) !== undefined;
   const outputLines = lines.filter((line) => !line.isProse && !line.isSetting && !isJoined(line));
   const unexplainedErrors = outputLines.filter(
-    (line) => mentionsTrouble(line) && !isExplained(line) && !COMMAND_WITH_OUTPUT.test(line.raw),
+    (line) => mentionsTrouble(line) && !explainedTexts.has(line.raw) && !COMMAND_WITH_OUTPUT.test(line.raw),
   );
   // A paste (the source 'lines') in which no line was understood is not a clean result, so all its lines are reported.
   const mayBeClean = matches.length > 0 || source !== 'lines' || lines.some(isUnderstood);

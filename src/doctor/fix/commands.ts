@@ -205,7 +205,9 @@ function fillCommand(command: string, { evidence, member, files, evidenceText }:
 const findLoggedDataDir = memoizeByLog((lines) => {
   const namedPaths = lines.flatMap(
     ({ raw }) =>
-      /"data-dir":"(\/[^"]+)"|data dir = (\/\S+)|(\/[\w./-]+)\/member\/(?:snap|wal)\b/.exec(raw)?.slice(1) ?? [],
+      /"data-dir":"(\/[^"]+)"|data dir = (\/\S+)|(?<![\w./-])[\w.-]*(\/[\w./-]+)\/member\/(?:snap|wal)\b/
+        .exec(raw)
+        ?.slice(1) ?? [],
   );
   const [path, ...others] = new Set(namedPaths.filter((each) => each !== undefined));
   return others.length === 0 ? path : undefined;
@@ -320,7 +322,7 @@ function runInContainer(command: string, { manager, lines }: Evidence): string {
 
 /** Whether the pasted text shows etcdctl being run directly: at the start of a line, after a prompt, or with sudo. */
 const hasEtcdctlOnHost = memoizeByLog((lines) =>
-  lines.some(({ raw }) => /(?:^|[$#] ?|\bsudo |\bETCDCTL_API=\d )(?:\S*\/)?etcdctl /.test(raw)),
+  lines.some(({ raw }) => /(?:^|[$#] ?|\bsudo |\bETCDCTL_API=\d )(?:[^\s$#]*\/)?etcdctl /.test(raw)),
 );
 
 /**

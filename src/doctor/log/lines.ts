@@ -2,6 +2,7 @@
 import { HIDDEN, hideSecrets } from '../../base/secrets/hide.ts';
 import { KeyFilter } from '../../base/secrets/stream.ts';
 import type { LogLine, Program } from '../evidence.ts';
+import { mapPrefixes } from './common-starts.ts';
 import { parseLine } from './read.ts';
 import { isStart, joinBrokenRows, MIN_WIDTH, type Row, rejoinRows } from './rejoin.ts';
 
@@ -161,15 +162,26 @@ export class LogCollector {
     const rows = new Set(texts);
     const joinedRows = joinBrokenRows(texts).filter((row) => !rows.has(row));
     const joinedLines = joinedRows.flatMap((row) => parseLine(row, this.#origin) ?? []);
-    for (const line of joinedLines) {
-      const head = lines.find(({ raw }) => line.raw.startsWith(raw));
-      if (head !== undefined) this.#occurrences.set(line, [...this.getRows(head)]);
-    }
+    this.#placeAtHeads(joinedLines, lines);
     for (const line of joinedLines) {
       if (!seenTexts.has(getText(line))) lines.push(line);
       seenTexts.add(getText(line));
     }
     return { lines, skipped: this.#skipped };
+  }
+
+  /** Gives each joined line the rows of the first line with which it starts. */
+  #placeAtHeads(joinedLines: readonly LogLine[], lines: readonly LogLine[]): void {
+    if (joinedLines.length === 0) return;
+    const prefixes = mapPrefixes([...lines, ...joinedLines].map(({ raw }) => raw));
+    const positions = new Map(lines.map(({ raw }, index) => [raw, index] as const).reverse());
+    for (const line of joinedLines) {
+      let first = lines.length;
+      for (let text: string | undefined = line.raw; text !== undefined; text = prefixes.get(text))
+        first = Math.min(first, positions.get(text) ?? first);
+      const head = lines[first];
+      if (head !== undefined) this.#occurrences.set(line, [...this.getRows(head)]);
+    }
   }
 }
 

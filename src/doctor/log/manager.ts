@@ -68,7 +68,7 @@ const MANAGER_PATTERNS: readonly (readonly [Manager['kind'], RegExp])[] = [
     'container',
     anyOf([
       /\b(?:docker|podman)(?:[ -]compose)? (?:(?:logs|exec|inspect|restart)(?: -\S+(?: \d+| "[^"]*")?)* (\w[\w.-]*)|run\b|up\b|ps\b)/,
-      /^(?:([\w.-]*etcd[\w.-]*)|[\w.-]+[-_]\w+) +\| /,
+      /^(?=[\w.-]+ +\| )(?:([\w.-]*etcd[\w.-]*)|[\w.-]*[\w.-][-_]\w+) /,
       /\/docker\/[0-9a-f]{12}/,
       /\/bitnami\//,
       /"stream": ?"std(?:out|err)"/,
@@ -87,7 +87,7 @@ const MANAGER_PATTERNS: readonly (readonly [Manager['kind'], RegExp])[] = [
       'u',
     ),
   ],
-  ['command', /^(?:\S+@\S+?[^$#]{0,80}[$#]|[$#]) (?:sudo )?(?:[\w./~-]*\/)?etcd(?: --?[a-z]|$)/],
+  ['command', /^(?:\S[^\s@]*@\S+?(?:\s[^$#]{0,79})?[$#]|[$#]) (?:sudo )?(?:[\w./~-]*\/)?etcd(?: --?[a-z]|$)/],
 ];
 
 /** The service's name if the text shows none. */

@@ -27,45 +27,65 @@ const isTopLevelKey = (key: string): boolean => isConfigKey([key], undefined);
 const getIndent = (row: string): number => row.search(/\S/);
 const isContent = (row: string): boolean => !/^\s*(?:#|$)/.test(row);
 
-/**
- * Whether a YAML map is the value of another key, and so part of another program's file, such as kubeadm's `extraArgs`.
- * A block below "key: |" does not count, because it is a whole file.
- */
-const isNested = (before: readonly string[], indent: number): boolean =>
-  /:\s*$/.test(before.findLast((row) => isContent(row) && getIndent(row) < indent) ?? '');
+/** Consecutive keys of one depth, with everything below them. */
+interface Block {
+  start: number;
+  end: number;
+  indent: number;
+  keys: string[];
+  /**
+   * It is the value of another key, and so part of another program's file, such as kubeadm's `extraArgs`. A block below
+   * "key: |" is not, because it is a whole file.
+   */
+  isNested: boolean;
+}
 
 /** Whether a row such as "Config:" is the user's heading above a file, not one of its keys. */
-const isHeading = (rows: readonly string[], index: number): boolean => {
-  const [, key] = /^\s*([\w-]+):\s*$/.exec(rows[index] ?? '') ?? [];
-  const next = rows.slice(index + 1).find(isContent) ?? '';
-  return key !== undefined && !isTopLevelKey(key) && getIndent(next) === getIndent(rows[index] ?? '');
+const isHeading = (row: string, nextRow = ''): boolean => {
+  const [, key] = /^\s*([\w-]+):\s*$/.exec(row) ?? [];
+  return key !== undefined && !isTopLevelKey(key) && getIndent(nextRow) === getIndent(row);
 };
 
-/**
- * Finds etcd's YAML configuration files in a paste.
- * @returns each file's text, padded so that its line numbers are those of the paste
- */
-export function listConfigFiles(rows: readonly string[]): string[] {
-  const files: string[] = [];
-  for (let start = 0; start < rows.length; start++) {
-    const indent = getIndent(rows[start] ?? '');
-    if (!KEY.test((rows[start] ?? '').trim()) || isHeading(rows, start)) continue;
-    // The block goes on over blank rows, comments, deeper rows, and keys or list items of the same depth.
-    const isInside = (row: string) =>
-      !isContent(row) ||
-      getIndent(row) > indent ||
-      (getIndent(row) === indent && /^(?:- |[\w-]+:(?:\s|$))/.test(row.trim()));
-    const length = rows.slice(start).findIndex((row) => !isInside(row));
-    const end = length < 0 ? rows.length : start + length;
-    const block = rows.slice(start, end);
-    const keys = block.flatMap((row) => (getIndent(row) === indent ? (KEY.exec(row.trim())?.[1] ?? []) : []));
-    const isEtcdConfig =
-      keys.filter((key) => isTopLevelKey(key)).length > 1 && keys.some((key) => ETCD_ONLY_KEY.test(key));
-    if (!isEtcdConfig || isNested(rows.slice(0, start), indent)) continue;
-    files.push('\n'.repeat(start) + block.map((row) => row.slice(indent)).join('\n'));
-    start = end - 1;
+/** A block goes on over blank rows, comments, deeper rows, and keys or list items of the same depth. */
+function listBlocks(rows: readonly string[]): Block[] {
+  const blocks: Block[] = [];
+  const contents = [...rows.entries()].filter(([, row]) => isContent(row));
+  // The latest row of each depth that is still open, outermost first.
+  const levels: { indent: number; awaitsValue: boolean; block: Block | undefined }[] = [];
+  for (const [position, [index, row]] of contents.entries()) {
+    const [indent, text] = [getIndent(row), row.trim()];
+    let block: Block | undefined;
+    for (let level = levels.at(-1); level !== undefined && level.indent >= indent; level = levels.at(-1)) {
+      levels.pop();
+      if (level.indent === indent && /^(?:- |[\w-]+:(?:\s|$))/.test(text)) block = level.block;
+      else if (level.block) level.block.end = index;
+    }
+    const key = KEY.exec(text)?.[1];
+    if (block === undefined && key !== undefined && !isHeading(row, contents[position + 1]?.[1])) {
+      block = { start: index, end: rows.length, indent, keys: [], isNested: levels.at(-1)?.awaitsValue ?? false };
+      blocks.push(block);
+    }
+    if (key !== undefined) block?.keys.push(key);
+    levels.push({ indent, awaitsValue: text.endsWith(':'), block });
   }
-  return files;
+  return blocks;
+}
+
+/** Finds etcd's YAML configuration files in a paste. */
+export function listConfigFiles(rows: readonly string[]): { text: string; rowsBefore: number }[] {
+  let taken = 0;
+  return listBlocks(rows).flatMap(({ start, end, indent, keys, isNested }) => {
+    const isEtcdConfig = keys.some((key) => ETCD_ONLY_KEY.test(key)) && keys.filter(isTopLevelKey).length > 1;
+    if (!isEtcdConfig || isNested || start < taken) return [];
+    taken = end;
+    return {
+      text: rows
+        .slice(start, end)
+        .map((row) => row.slice(indent))
+        .join('\n'),
+      rowsBefore: start,
+    };
+  });
 }
 
 /** Prefixes of a command or variable: list markers, quotes, prompts, or the key of a unit. */
@@ -81,29 +101,29 @@ const PROCESS = /^(?:[└├]─|\S+ +)\d+ /;
 const MEMBER_FLAG = /^--?(?:name|data-dir|(?:initial|listen|advertise)-[a-z-]+|[a-z-]*(?:cert|key|ca)-file)\b/;
 
 /** Any number of backslashes: a script that writes a unit doubles them. */
-const CONTINUATION = /\\+\s*$/;
-
-const isFurtherFlag = (row: string, previousRow: string): boolean =>
-  /^["']?--[a-z]/.test(row) && /\betcd\b/.test(previousRow);
+const CONTINUATION = /(?<!\\)\\+\s*$/;
 
 /**
  * A command continues after a backslash, and on each line that starts with a flag, since editors and web pages mangle
  * backslashes.
  */
 function joinRows(rows: readonly string[]): string[] {
-  const joinedRows: string[] = [];
+  const commands: { parts: string[]; namesEtcd: boolean }[] = [];
   let isContinued = false;
   for (const rawRow of rows) {
-    const row = rawRow.replace(ROW_PREFIX, '').replace(/\*+$/, '');
-    const last = joinedRows.at(-1);
+    const row = rawRow.replace(ROW_PREFIX, '').replace(/(?<!\*)\*+$/, '');
+    const last = commands.at(-1);
+    const lastPart = `${last && last.parts.length > 1 ? ' ' : ''}${last?.parts.at(-1) ?? ''}`;
     // A manifest may have a flag and its value as two items.
-    const isValue = /\s--[a-z-]+-(?:urls|file|dir)$/.test(last ?? '') && /^\S+$/.test(row);
-    if (last !== undefined && (isContinued || isValue || isFurtherFlag(row, last)))
-      joinedRows[joinedRows.length - 1] = `${last} ${row.replace(CONTINUATION, '')}`;
-    else joinedRows.push(row.replace(CONTINUATION, ''));
+    const isValue = /\s--[a-z-]+-(?:urls|file|dir)$/.test(lastPart) && /^\S+$/.test(row);
+    const isFurtherFlag = last?.namesEtcd && /^["']?--[a-z]/.test(row);
+    const command = last && (isContinued || isValue || isFurtherFlag) ? last : { parts: [], namesEtcd: false };
+    if (command !== last) commands.push(command);
+    command.parts.push(row.replace(CONTINUATION, ''));
+    command.namesEtcd ||= /\betcd\b/.test(row);
     isContinued = CONTINUATION.test(row);
   }
-  return joinedRows;
+  return commands.map(({ parts }) => parts.join(' '));
 }
 
 /** Whether a row was cut off, by an ellipsis or in the middle of a flag. The lost part may contain any setting. */
@@ -120,12 +140,12 @@ type Launch = Pick<LaunchInput, 'args' | 'environment'>;
 
 /** Returns one launch for each etcd command or set of variables. A variable that comes again starts the next member. */
 function listLaunches(rows: readonly string[]): Launch[] {
-  const launches: { args: Launch['args'][number][]; environment: Launch['environment'][number][] }[] = [];
+  const launches: { args: Launch['args']; variables: Map<string, Launch['environment'][number]> }[] = [];
   // Returns the last launch, or starts a new one if the last already has what is about to be added.
   const getOpenLaunch = (isTaken: (last: (typeof launches)[number]) => boolean) => {
     const last = launches.at(-1);
     if (last !== undefined && !isTaken(last)) return last;
-    const next = { args: [], environment: [] };
+    const next = { args: [], variables: new Map() };
     launches.push(next);
     return next;
   };
@@ -133,23 +153,18 @@ function listLaunches(rows: readonly string[]): Launch[] {
     const { name, value = '' } = VARIABLE.exec(row)?.groups ?? {};
     if (name !== undefined) {
       const variable = { name, value: value.replace(/^(["'])(.*)\1$/, '$2'), from: 'pasted' };
-      getOpenLaunch(({ environment }) => environment.some((known) => known.name === name)).environment.push(variable);
+      getOpenLaunch(({ variables }) => variables.has(name)).variables.set(name, variable);
       continue;
     }
     if (!/\betcd\b.*\s["']?--?[a-z]/.test(row) || PROCESS.test(row) || isCut(row)) continue;
-    const variables = launches.at(-1)?.environment ?? [];
-    const words = splitShellWords(
-      maskSubstitutions(row),
-      (wanted) => variables.find((each) => each.name === wanted)?.value,
-    )
+    const words = splitShellWords(maskSubstitutions(row), (wanted) => launches.at(-1)?.variables.get(wanted)?.value)
       // A variable that is not the value of a flag stands for further flags that the text does not show. It is
       // dropped.
       .filter((word, index, all) => !/^\$\{?\w+\}?$/.test(word) || takesValue(all[index - 1]));
     const args = getEtcdArguments(words.map((word) => ({ value: word, from: 'pasted' }))) ?? [];
-    if (args.some((each) => MEMBER_FLAG.test(each.value)))
-      getOpenLaunch((last) => last.args.length > 0).args.push(...args);
+    if (args.some((each) => MEMBER_FLAG.test(each.value))) getOpenLaunch((last) => last.args.length > 0).args = args;
   }
-  return launches;
+  return launches.map(({ args, variables }) => ({ args, environment: [...variables.values()] }));
 }
 
 /** Placeholder for the file name, which the text does not show. */
@@ -162,13 +177,13 @@ const NAMED_FILE = { args: [{ value: `--config-file=${CONFIG_FILE}`, from: 'past
  */
 export function readPastedMembers(rows: readonly string[], manager: Manager | undefined): MemberEvidence[] {
   const starts = [
-    ...listLaunches(rows).map((launch) => ({ launch, text: undefined })),
-    ...listConfigFiles(rows).map((text) => ({ launch: NAMED_FILE, text })),
+    ...listLaunches(rows).map((launch) => ({ launch, file: undefined })),
+    ...listConfigFiles(rows).map((file) => ({ launch: NAMED_FILE, file })),
   ];
-  const members = starts.flatMap(({ launch, text }): MemberEvidence[] => {
+  const members = starts.flatMap(({ launch, file }): MemberEvidence[] => {
     const resolved = resolveSettings({
       ...launch,
-      configFile: (path) => (text === undefined ? undefined : { path, text }),
+      configFile: (path) => file && { path, ...file },
     });
     const { unknown, configFile } = resolved;
     const allSettings = resolved.settings.filter(({ flag }) => flag !== 'config-file');
@@ -182,7 +197,7 @@ export function readPastedMembers(rows: readonly string[], manager: Manager | un
     // etcd 2 had this flag, and other rules for URLs.
     if (get('ca-file') !== undefined) return [];
     // With --config-file, etcd ignores its flags and variables, so a command without that file shows nothing.
-    const isConfigFileUnseen = configFile !== undefined && text === undefined;
+    const isConfigFileUnseen = configFile !== undefined && file === undefined;
     if (isConfigFileUnseen) return [];
     // A single setting does not describe a member.
     if (explicitSettings.length < 2 && !configFile?.broken) return [];

@@ -57,7 +57,7 @@ export function readPastedStarts(text: string, host: ShellValues): PastedStart[]
   for (const row of joinRows(rows)) if (row.length <= MAX_ROW) shell.read(row);
   if (shell.starts.length > 0) return shell.starts;
 
-  const files = listConfigFiles(rows).map((yaml) => ({ program: 'etcd', args: [], variables: {}, yaml }));
+  const files = listConfigFiles(rows).map(({ text: yaml }) => ({ program: 'etcd', args: [], variables: {}, yaml }));
   return files.length > 0 ? files : shell.readAsEnvironmentFile();
 }
 

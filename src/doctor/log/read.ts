@@ -33,7 +33,7 @@ export function parseLine(
   // A sentence may quote the line in Markdown.
   const raw = straightenQuotes(cleanLine(text))
     .trim()
-    .replace(/(?:`+|\*\*)$/, '');
+    .replace(/(?:(?<!`)`+|\*\*)$/, '');
   if (raw === '') return undefined;
   const prefix = unwrapJson(stripPrefixes(raw));
   const verbatim = parseFormat(prefix.rest);

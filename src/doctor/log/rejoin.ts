@@ -250,11 +250,12 @@ const isFullMailLine = (line: string, next: string): boolean =>
 
 /** Appends rows that do not start like a log line to the row before. */
 export function joinBrokenRows(rows: readonly string[]): string[] {
-  const joinedRows: string[] = [];
+  const joinedRows: string[][] = [];
   const isConfigRow = findSettings(rows);
   for (const [index, given] of rows.entries()) {
     const row = given.replace(QUOTE_MARKS, '');
-    const last = joinedRows.at(-1);
+    const parts = joinedRows.at(-1) ?? [];
+    const last = parts.at(-1);
     // A row continues the one above if it is indented, follows trailing punctuation, reads like the middle of a
     // sentence, or follows a full line of a mail.
     const isContinuation =
@@ -270,8 +271,8 @@ export function joinBrokenRows(rows: readonly string[]): string[] {
         // After a full line, the row must start with a lowercase word (but not "program: "), a parenthesis, a quote,
         // a --flag, or a connection such as "10.0.11.1:2380->".
         (/^(?![\w/.-]+: )(?:[a-z("']|--\w)|^[\d.:]+->/.test(row) && isFullMailLine(rows[index - 1] ?? '', row)));
-    if (isContinuation) joinedRows[joinedRows.length - 1] = `${last.trimEnd()} ${row.trim()}`;
-    else joinedRows.push(row);
+    if (isContinuation) parts.splice(-1, 1, last.trimEnd(), row.trim());
+    else joinedRows.push([row]);
   }
-  return joinedRows;
+  return joinedRows.map((parts) => parts.join(' '));
 }

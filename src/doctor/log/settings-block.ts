@@ -13,8 +13,9 @@ const getIndent = (row: string): number => row.search(/\S/);
 
 /** Counts the consecutive rows from `start` that match. */
 const countRows = (rows: readonly string[], start: number, isPart: (row: string) => boolean): number => {
-  const length = rows.slice(start).findIndex((row) => !isPart(row));
-  return length < 0 ? rows.length - start : length;
+  let end = start;
+  while (end < rows.length && isPart(rows[end] ?? '')) end++;
+  return end - start;
 };
 
 /** Counts the rows of an INI, JSON or YAML block that begins at `start`; 0 if none begins there. */

@@ -20,7 +20,7 @@ const ENTITIES: Readonly<Record<string, string>> = { quot: '"', apos: "'", nbsp:
 
 /** Exports of Python, Java and Go write `\u041e` and `\u003d`. Quotes and backslashes stay, because they are part of the JSON. */
 export const decodeEscapes = (text: string): string =>
-  text.replace(/\\+u([\da-f]{4})/gi, (whole, digits: string) => {
+  text.replace(/(?<!\\)\\+u([\da-f]{4})/gi, (whole, digits: string) => {
     const character = String.fromCharCode(Number.parseInt(digits, 16));
     return /[\p{L}\p{N}\p{P}\p{S}]/u.test(character) && !/["\\]/.test(character) ? character : whole;
   });

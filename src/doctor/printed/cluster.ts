@@ -22,7 +22,7 @@ const HEALTH_ROW = anyOf([
 const ACTIVE = /^Active: (?<state>\w+) \((?<subState>[^)]+)\)(?:.*; (?<age>.+) ago)?/;
 /** A row of "kubectl get pods", with or without the namespace. */
 const POD =
-  /^(?:[\w-]+ +)?(?<name>[\w.-]*etcd[\w.-]*) +(?<ready>\d+)\/(?<all>\d+) +(?<state>\w+) +\d+ *(?:\([^)]*\))? +\S+/;
+  /^(?:[\w-]+ +)?(?=[\w.-]*etcd)(?<name>[\w.-]+) +(?<ready>\d+)\/(?<all>\d+) +(?<state>\w+) +\d+ *(?:\([^)]*\))? +\S+/;
 /** crictl has the state before the name, docker and podman have it before the ports. */
 const CONTAINER =
   /^[0-9a-f]{12,13} +\S+ +.*\bago +(?:(?<state>[A-Z][a-z]+) +(?<name>etcd\S*) |(?<up>Up|Exited|Restarting|Created)\b.* (?<last>\S*etcd\S*)$)/;
@@ -37,7 +37,7 @@ const splitUrls = (text = ''): string[] => text.split(',').filter((each) => each
 /** Parses a row of `etcdctl member list`. Returns [] for any other row, which `flat` then drops. */
 function readMember(row: string): EtcdMember | [] {
   const isTable = row.includes('|');
-  const cells = row.replace(/^\| *| *\|$/g, '').split(isTable ? / *\| */ : ', ');
+  const cells = row.replace(/^\| *|(?<! ) *\|$/g, '').split(isTable ? /(?:(?<! ) +)?\| */ : ', ');
   const oldFormat = OLD_MEMBER.exec(row)?.groups;
   if (!MEMBER.test(row) && oldFormat === undefined) return [];
   const [id = '', state = '', name = '', peer = '', client = '', learner = ''] = oldFormat

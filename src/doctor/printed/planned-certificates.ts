@@ -167,7 +167,7 @@ export function readPlannedCertificates({ command, rows }: PrintedOutput): Print
   const text = rows.join('\n');
   const found = [
     ...(/"(?:signing|CN)"/.test(text) ? listJsonObjects(rows).flatMap(readCfssl) : []),
-    ...(/^\s*\[.*\]/m.test(text) && /extendedKeyUsage|subjectAltName/.test(text) ? readOpenssl(rows) : []),
+    ...(/^[ \t]*\[.*\]/m.test(text) && /extendedKeyUsage|subjectAltName/.test(text) ? readOpenssl(rows) : []),
     ...(/cert-manager\.io/.test(text) ? readCertManager(rows) : []),
     ...(/easyrsa|openssl x509/.test(`${command}\n${text}`) ? joinRows([command, ...rows]).flatMap(readCommand) : []),
   ];

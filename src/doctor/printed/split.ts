@@ -92,14 +92,12 @@ const CURL_TARGET = /^curl .*?(?<target>https?:\/\/[^\s"'/]+)/;
 
 /**
  * Uses the command above a log line to find the host that logged it, or the URL that curl requested.
- * @param row the line's number in the pasted text. Like an output's `end`, which is its last row, it counts from 1.
+ * @param output the one that has the line
  */
 export function findPlace(
   { program, raw, target }: LogLine,
-  row: number,
-  outputs: readonly PrintedOutput[],
+  output: PrintedOutput | undefined,
 ): Pick<LogLine, 'host' | 'isServiceOutput' | 'target'> {
-  const output = outputs.find(({ rows, end }) => row <= end && row > end - rows.length);
   // A line that starts with "Error: " is attributed to etcdctl, but may as well be part of a log.
   const isClient = CLIENTS.includes(program) && !raw.startsWith('Error: ');
   if (output === undefined) return {};

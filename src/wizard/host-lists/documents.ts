@@ -22,7 +22,12 @@ import { findAddresses, isAddressLike, trimAddress } from './words.ts';
 export const readDocument: ListReader = (text) => {
   if (isNestedTooDeeply(text)) return { problem: NESTED_TOO_DEEPLY };
   try {
-    const documents = parseAllDocuments(text, { logLevel: 'silent', merge: true, uniqueKeys: false });
+    const documents = parseAllDocuments(text, {
+      logLevel: 'silent',
+      merge: true,
+      uniqueKeys: false,
+      prettyErrors: false,
+    });
     const lists: HostList[] = [];
     // The parser marks a text without any document with the field `empty`.
     for (const document of 'empty' in documents ? [] : documents) {
@@ -48,10 +53,12 @@ export const readDocument: ListReader = (text) => {
 /** The first line that the parser cannot read. */
 export function explainSyntaxError(text: string): string | undefined {
   if (isNestedTooDeeply(text)) return undefined;
-  const [error] = parseAllDocuments(text, { logLevel: 'silent', uniqueKeys: false }).flatMap(({ errors }) => errors);
+  const [error] = parseAllDocuments(text, { logLevel: 'silent', uniqueKeys: false, prettyErrors: false }).flatMap(
+    ({ errors }) => errors,
+  );
   if (error === undefined) return undefined;
   const hint = error.code === 'TAB_AS_INDENT' ? t`: it starts with a tab; use spaces` : '';
-  return t`Line ${error.linePos?.[0].line ?? 1} is not valid YAML${hint}.`;
+  return t`Line ${text.slice(0, error.pos[0]).split('\n').length} is not valid YAML${hint}.`;
 }
 
 /** @param value as parsed from YAML or JSON */

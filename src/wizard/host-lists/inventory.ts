@@ -118,7 +118,7 @@ export const readIniInventory: ListReader = (text) => {
     }
     const [first, ...others] = /^[#;]/.test(line)
       ? []
-      : splitShellWords(line.replace(/\s*=\s*/g, '='), () => undefined);
+      : splitShellWords(line.replace(/(?:(?<!\s)\s+)?=\s*/g, '='), () => undefined);
     if (first === undefined) continue;
     if (kind === 'children') inventory.group(section).children.add(first);
     else if (kind === 'vars') {

@@ -202,7 +202,7 @@ function parseLine(line: string): Parsed {
     .replace(/^(["']?[\w.-]+["']?):\s+(?=\S*\d+\.\d+\.\d|\S*:\S*:)/, '$1=')
     // `pi1 - 10.0.11.1`, `pi1 -> 10.0.11.1`
     .replace(/^(\S+)\s+(?:[-–—→]|[-=]>)\s+(?=\S*\d+\.\d+\.\d|\S*:\S*:)/, '$1=')
-    .replace(/\s*=\s*/g, '=');
+    .replace(/(?:(?<!\s)\s+)?=\s*/g, '=');
   const words = splitQuoted(plain);
   if (/^ssh(-copy-id)?$/.test(words[0] ?? '') && words.length > 1) return parseSshCommand(splitQuoted(line).slice(1));
   const { zone, port, ...ssh } = readLabels(words);

@@ -103,6 +103,12 @@ function readRow(text: string, line: number): Row[] {
   // A host often has an IPv6 address beside the other one.
   const found = ipv4Addresses.length === 1 ? ipv4Addresses : usable;
   const isOneHostPerAddress = isListOfHosts(text, found);
+  const hasMac = MAC.test(text);
+  const firstName = pickName(FIRST_WORD.exec(text.slice(0, NAME_DISTANCE))?.[1]);
+  // A line that starts with no word gets a key that no other line has.
+  const firstWord = /^\s*([a-z]\S*)\s/i.exec(text)?.[1] ?? `${line}.`;
+  const wordStarts = Array.from(text.matchAll(/\S+/g), ({ index }) => index);
+  let wordsBefore = 0;
   return found.map(({ address, start, end }) => {
     const beside = text.slice(Math.max(0, start - NAME_DISTANCE), start);
     // The user in "pi@10.0.0.5".
@@ -112,19 +118,18 @@ function readRow(text: string, line: number): Row[] {
     const right = text.slice(end, end + NAME_DISTANCE).replace(/^[:/][^\s,;|]*/, '');
     // In a list of hosts, a word beside an address could belong to its neighbor.
     const isOnlyHostInLine = found.length === 1 || !isOneHostPerAddress;
-    const wordPosition = `${text.slice(0, start).trim().split(/\s+/).length}`;
-    // A line that starts with no word gets a key that no other line has.
-    const firstWord = /^\s*([a-z]\S*)\s/i.exec(text)?.[1] ?? `${line}.`;
+    while ((wordStarts[wordsBefore] ?? start) < start) wordsBefore++;
+    const wordPosition = `${Math.max(1, wordsBefore)}`;
     return {
       line,
       address,
       user,
-      first: isOnlyHostInLine ? pickName(FIRST_WORD.exec(text.slice(0, NAME_DISTANCE))?.[1]) : undefined,
+      first: isOnlyHostInLine ? firstName : undefined,
       before: isOnlyHostInLine ? pickName(LAST_WORD.exec(left.replace(/\w+:\/\/$/, ''))?.[1]) : undefined,
       after: isOnlyHostInLine ? pickName(FIRST_WORD.exec(right)?.[1]) : undefined,
       isClear: isOneHostPerAddress,
-      isSetting: hostAddresses.length === 0 && !MAC.test(text),
-      isSure: /\($/.test(left) || /^\s*\(/.test(right) || MAC.test(text),
+      isSetting: hostAddresses.length === 0 && !hasMac,
+      isSure: /\($/.test(left) || /^\s*\(/.test(right) || hasMac,
       kinds: [wordPosition, firstWord],
     };
   });

@@ -85,10 +85,10 @@ export function withAddress(host: ListedHost, address = host.address): ListedHos
 
 /** A host may have one entry for IPv4 and one for IPv6, or one in each of its groups. */
 function mergeRepeated(found: readonly MergedHost[], isSurvey: boolean): MergedHost[] {
-  const hosts: MergedHost[] = [];
+  const entriesByHost = new Map<MergedHost, MergedHost[]>();
   const [byAddress, byName] = [new Map<string, MergedHost>(), new Map<string | undefined, MergedHost>()];
   for (const each of found) {
-    const { name, address, dnsNames = [] } = each.host;
+    const { name, address } = each.host;
     const sameAddress =
       isIP(address) !== 0 && validateAddress(address) === undefined ? byAddress.get(address) : undefined;
     const sameName = name === undefined ? undefined : byName.get(name);
@@ -104,17 +104,24 @@ function mergeRepeated(found: readonly MergedHost[], isSurvey: boolean): MergedH
     const isOtherFamily = sameName && isIP(sameName.host.address) + isIP(address) === 4 + 6;
     const earlierHost = (isSameHost && sameAddress) || (isOtherFamily && sameName);
     if (earlierHost) {
-      const names = [...(earlierHost.host.dnsNames ?? []), ...dnsNames];
-      earlierHost.host = { ...earlierHost.host, name: earlierHost.host.name ?? name, dnsNames: names };
-      earlierHost.groups = [...new Set([...earlierHost.groups, ...each.groups])];
-      earlierHost.addresses = [...earlierHost.addresses, ...each.addresses];
+      earlierHost.host = { ...earlierHost.host, name: earlierHost.host.name ?? name };
+      entriesByHost.get(earlierHost)?.push(each);
     } else {
-      hosts.push(each);
+      entriesByHost.set(each, [each]);
       byAddress.set(address, each);
       byName.set(name, each);
     }
   }
-  return hosts;
+  return Array.from(entriesByHost, ([first, entries]) =>
+    entries.length === 1
+      ? first
+      : {
+          ...first,
+          host: { ...first.host, dnsNames: entries.flatMap(({ host }) => host.dnsNames ?? []) },
+          groups: [...new Set(entries.flatMap(({ groups }) => groups))],
+          addresses: entries.flatMap(({ addresses }) => addresses),
+        },
+  );
 }
 
 /** Describes the first selected host for which the user still has to choose among several addresses. */

@@ -253,7 +253,7 @@ function toMemberName(given: string): string | undefined {
   const [word = ''] = isDnsName(trimAddress(title)) ? title.split('.') : [title];
   const name = removeAccents(word)
     .replace(/[^A-Za-z0-9._-]+/g, '-')
-    .replace(/^[-._]+|[-._]+$/g, '');
+    .replace(/^[-._]+|(?<![-._])[-._]+$/g, '');
   // Of a name in another script, only its number would be left.
   if (/\p{L}/u.test(word) && !/[a-z]/i.test(name)) return undefined;
   return MEMBER_NAME.test(name) ? name : undefined;

@@ -295,7 +295,9 @@ function readUntitled(rows: readonly Row[], delimiter: string): ListResult | und
     titles[0] === 'ip' && delimiter === '\t' && !others.some((each) => ['user', 'port', 'zone'].includes(each));
   // Rows of bare words may be names with passwords, which must not be sent to a resolver. One series (pi1, pi2, …) is
   // safe.
-  const stems = new Set(rows.flatMap(({ cells }) => cells.filter(Boolean).map((each) => each.replace(/\d+$/, ''))));
+  const stems = new Set(
+    rows.flatMap(({ cells }) => cells.filter(Boolean).map((each) => each.replace(/(?<!\d)\d+$/, ''))),
+  );
   const mayHavePasswords =
     rows.length > 1 &&
     stems.size > 1 &&

@@ -28,7 +28,7 @@ export function trimAddress(word: string): string {
   const plain = word
     .trim()
     .replace(/^["'(<]+/, '')
-    .replace(/["')>]+$/, '');
+    .replace(/(?<!["')>])["')>]+$/, '');
   const [, scheme = '', rest = ''] = /^([a-z]+:\/\/)?(.*)$/is.exec(plain) ?? [];
   if (scheme === '' && /\.0\/\d+$/.test(rest)) return rest;
   const host = rest.replace(/\/.*$/s, '').replace(/\.$/, '');

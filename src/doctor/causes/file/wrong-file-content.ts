@@ -53,7 +53,7 @@ export const wrongFileContent: Cause = {
   explanation: t`The file is valid, but it is the wrong one: a key instead of a certificate or vice versa, the same file for both, the CSR instead of the signed certificate, or the CA certificate instead of the member’s own. The CA key should not be on that host.`,
   patterns: [
     // The CA given as certificate, in the options of any client.
-    { match: /(?:--cert|\bcert_cert|--[a-z-]*certfile)[= ]["']?\S{0,200}\bca\.(?:crt|pem)\b/, blames: 'unknown' },
+    { match: /(?:--cert|\bcert_cert|--[a-z-]{0,60}certfile)[= ]["']?\S{0,200}\bca\.(?:crt|pem)\b/, blames: 'unknown' },
     {
       match: anyOf([
         /tls: (?:failed to find .{0,60}PEM block.{0,60} after skipping PEM blocks of the following types: (?<types>\[(?!(?:TRUSTED|X509) CERTIFICATE\b)[^\]]*\])|found a certificate rather than a key|failed to find certificate PEM data in certificate input, but did find a private key|failed to find PEM block with type ending in)/,

@@ -16,7 +16,7 @@ const REFUSED_NAME = anyOf([
   /hostname '(?<python>[^']{1,253})' doesn't match/,
   'no appropriate commonName or subjectAltName',
   /Hostname (?<java>\S{1,253}) not verified/,
-  /(?<address>[\w.-]{1,253}):\d{1,5}: SSL_set_tlsext_host_name failed/,
+  /(?<![\w.-])(?<address>[\w.-]{1,253}):\d{1,5}: SSL_set_tlsext_host_name failed/,
   'certificate host mismatch',
 ]);
 

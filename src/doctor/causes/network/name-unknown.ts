@@ -208,7 +208,7 @@ export const nameUnknown: Cause = {
     {
       match: anyCaseOf([
         /Could not resolve host: (?<name>[\w.-]{1,253})/,
-        /(?<name2>[\w.-]{1,253}) could not be resolved \(/,
+        /(?<![\w.-])(?<name2>[\w.-]{1,253}) could not be resolved \(/,
         /DNS resolution failed for (?<name3>[\w.-]{1,253})/,
         /getaddrinfo ENOTFOUND (?<name4>[\w.-]{1,253})/,
         /(?<![\w.-])(?<name5>[\w.-]{1,253}): Name or service not known/,

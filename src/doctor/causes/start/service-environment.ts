@@ -45,7 +45,7 @@ const DEPENDENCY = /Dependency failed for .*etcd|etcd\S*\.service: .*result 'dep
 const DEPENDENCY_ERROR = anyOf([
   'Timed out waiting for device',
   'Failed to mount',
-  /(?<unit>[\w@\\:-]+\.(?:mount|device|service|target|socket)): (?:Job .*failed with result|Failed with result|Main process exited|Mount process exited)/,
+  /(?<![\w@\\:-])(?<unit>[\w@\\:-]+\.(?:mount|device|service|target|socket)): (?:Job .*failed with result|Failed with result|Main process exited|Mount process exited)/,
 ]);
 
 /** systemd did not try to start etcd: something that the unit requires failed before. */

@@ -14,6 +14,7 @@ import {
   getLead,
   getLineSpan,
   MAX_CONNECTIONS,
+  parseOnce,
   type Section,
   type SettingPair,
   type Source,
@@ -58,6 +59,13 @@ const dropsVariables = (wrappers: Word[]): boolean =>
 
 /** A list of flags without a program, as in the value of a variable. */
 const isFlagList = ({ words: [first] }: ShellCommand) => first?.text.startsWith('--') && !first.isYamlItem;
+
+const readFlagLists = parseOnce((source) =>
+  readCommands(source)
+    .commands.filter(isFlagList)
+    .slice(0, MAX_FLAG_LISTS)
+    .flatMap(({ words }) => readFlags(source, words, NO_SWITCHES)),
+);
 
 /** A variable among the arguments whose value is not known, and whose name suggests that it holds flags. */
 function findUnknownFlags(words: Word[]): Word | undefined {
@@ -108,10 +116,7 @@ function toSection(source: Source, command: ShellCommand, program: Program): Sec
   }
   // Flags are often spread over several variables, so all such lists are read together. Only the flag that
   // identifies the program is not taken from the other lists.
-  const flagLists =
-    isAnchorFlag && isFlagList(command)
-      ? readCommands(source).commands.filter(isFlagList).slice(0, MAX_FLAG_LISTS)
-      : [];
+  const listedFlags = isAnchorFlag && isFlagList(command) ? readFlagLists(source) : [];
   const unknown = findUnknownFlags(words);
   // The TLS settings may be in a file that the script sources and that the doctor has not read.
   const unreadFile = program.prefix && !isEnvironmentDropped ? command.sourced : undefined;
@@ -120,9 +125,7 @@ function toSection(source: Source, command: ShellCommand, program: Program): Sec
     unreadPart: unknown ? { ...unknown, key: '', name: unknown.text, values: [] } : unreadFile,
     style: 'flag',
     fields: [
-      ...flagLists
-        .flatMap((each) => readFlags(source, each.words, NO_SWITCHES))
-        .filter(({ key }) => !program.word.test(key)),
+      ...listedFlags.filter(({ key }) => !program.word.test(key)),
       ...inheritedVariables,
       ...readAssignments(source, wordsBefore),
       ...readFlags(source, words, program.switches ?? NO_SWITCHES),
@@ -153,8 +156,10 @@ export const commandLines =
     );
     const sections = commands.slice(0, MAX_CONNECTIONS).flatMap((command) => toSection(source, command, program) ?? []);
     // Flags in a variable are found where it is set, and again where it is used.
-    const containers = listContainers(source).map(({ container }) => container);
-    const identify = ({ start, container }: Section) => `${start} ${containers.indexOf(container)}`;
+    const numbers = new Map<Section['container'], number>(
+      listContainers(source).map(({ container }, index) => [container, index]),
+    );
+    const identify = ({ start, container }: Section) => `${start} ${numbers.get(container)}`;
     return [...new Map(sections.map((section) => [identify(section), section])).values()];
   };
 

@@ -17,6 +17,7 @@ import { listMemberFiles } from './member-files.ts';
 import { noteDoubt, noteGap, reportNotes } from './notes.ts';
 import {
   findField,
+  findInText,
   findText,
   isInline,
   type Rules,
@@ -46,7 +47,7 @@ function findAddresses(
     return { addresses: fields.flatMap(listAddresses), assumptions: [] };
   }
   // A pasted excerpt often lacks the address, while the error below it has one.
-  const loggedUrl = source.knownClientsOnly ? /\bhttps?:\/\/[\w.-]{1,253}:2379\b/.exec(source.text) : null;
+  const loggedUrl = source.knownClientsOnly ? findInText(source, /\bhttps?:\/\/[\w.-]{1,253}:2379\b/) : null;
   const text = loggedUrl?.[0] ?? defaultEndpoint;
   const key = chooseKey(section, keys) ?? '';
   if (text === undefined) return { addresses: [], assumptions: [] };
@@ -149,9 +150,10 @@ const isFileSet = (files: Files, role: (typeof FILE_ROLES)[number]): boolean =>
 
 /** The program's rule for whether it uses TLS, which may depend on the files that it has. */
 function createSchemeRule(section: Section, rules: Rules, files: Files): ConnectionSettings['getScheme'] {
+  const refusesPlaintext = isFalse(findText(section, rules.settings.plaintext));
   return (scheme, added = {}) => {
     const hasFiles = FILE_ROLES.some((role) => isFileSet(files, role) || added[role]);
-    const hasTlsSettings = hasFiles || isFalse(findText(section, rules.settings.plaintext));
+    const hasTlsSettings = hasFiles || refusesPlaintext;
     const hasCa = isFileSet(files, 'ca') || added.ca !== undefined;
     const usesTls = rules.usesTls?.({ scheme, hasCa, hasTlsSettings }) ?? scheme === 'https';
     return usesTls ? 'https' : 'http';
@@ -184,11 +186,12 @@ function listTargets(
   const schemeSetting = /^https?$/i.exec(schemeText)?.[0].toLowerCase() as Scheme | undefined;
   const portSetting = Number(PORT.exec(findText(section, settings.port) ?? '')?.[0]) || undefined;
   const decidingAddress = rules.usesFirstScheme && rules.api === 'grpc' ? addresses[0] : undefined;
+  const serverName = findText(section, settings.serverName) ?? rules.expectedName;
+  const writtenFields = new Set(section.fields);
   return addresses.map((address) => {
     const scheme = getScheme((decidingAddress ?? address).scheme ?? schemeSetting);
     const port = address.port ?? portSetting ?? getDefaultPort(rules, scheme);
-    const expectedName =
-      findText(section, settings.serverName) ?? rules.expectedName ?? address.host.replace(/[[\]]/g, '');
+    const expectedName = serverName ?? address.host.replace(/[[\]]/g, '');
     const url = formatAddress(address, { scheme, port, host: section.dialOverrides?.get(`${address.host}:${port}`) });
     const setting = toSetting(source, address.field, address.value, formatAddress(address));
     const endpoint: ClientEndpoint = {
@@ -197,7 +200,7 @@ function listTargets(
       setting,
     };
     // Only the field that `findAddresses` makes up for an assumed address is not in the section.
-    if (!section.fields.includes(address.field)) endpoint.isDefault = true;
+    if (!writtenFields.has(address.field)) endpoint.isDefault = true;
     return { address, endpoint };
   });
 }

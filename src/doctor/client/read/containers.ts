@@ -19,6 +19,7 @@ import { noteGap, noteRefusal } from './notes.ts';
 import { readAssignments } from './shell-syntax.ts';
 import {
   type Field,
+  findInText,
   findText,
   type Launch,
   type Note,
@@ -67,7 +68,7 @@ function readPodContainer(source: Source, spec: YamlNode, node: YamlNode): Manif
   );
   const mounts = listItems(node, 'volumeMounts').map((each): ClientMount => {
     const name = getText(each, 'name') ?? '';
-    if (!volumes.has(name) && !source.text.includes('volumeClaimTemplates'))
+    if (!volumes.has(name) && !findInText(source, /volumeClaimTemplates/))
       notes.push(noteRefusal(each.start, t`"${name}" is not defined.`));
     const host = volumes.get(name);
     return {
@@ -195,7 +196,7 @@ function readService(source: Source, root: YamlNode, node: YamlNode): ManifestCo
       readEnvironmentFile(file, 'compose'),
     );
   // The project's .env file supplies the variables of the Compose file itself.
-  const fields = source.text.includes('$') ? readFile('.env', 'ignore') : [];
+  const fields = findInText(source, /\$/) ? readFile('.env', 'ignore') : [];
   const fill = (text = '') =>
     text.replace(
       COMPOSE_VARIABLE,

@@ -1,5 +1,6 @@
 /** The format of CoreDNS: each `etcd { … }` block of a Corefile is one connection. */
 
+import { groupBy } from '../../../base/group.ts';
 import {
   addDirectives,
   type ConfigDirective,
@@ -12,8 +13,10 @@ import { describeUnknownUsers } from './notes.ts';
 import {
   type Field,
   type Format,
+  findInText,
   getIndent,
   locate,
+  parseOnce,
   type Section,
   type SettingPair,
   type Source,
@@ -24,11 +27,17 @@ import {
 /** The meaning of the arguments of CoreDNS's `tls` directive. The index is the number of arguments. */
 const TLS_ARGUMENTS = [[], ['CACERT'], ['CERT', 'KEY'], ['CERT', 'KEY', 'CACERT']];
 
+/** The names of the snippets and files that more than one block imports. */
+const listSharedNames = parseOnce((source) => {
+  const imports = readDirectives(source).filter(({ key }) => key === 'import');
+  const byName = [...groupBy(imports, (each) => getArguments(each)[0] ?? '')];
+  return new Set(byName.flatMap(([name, uses]) => (uses.some(({ parent }) => parent !== uses[0]?.parent) ? name : [])));
+});
+
 /** The directives of the snippets and files that other blocks import too. */
 function listSharedImports(source: Source, block: ConfigDirective): ConfigDirective[] {
-  const imports = readDirectives(source).filter(({ key }) => key === 'import');
-  const names = imports.filter(({ parent }) => parent === block).flatMap(getArguments);
-  if (!imports.some((each) => each.parent !== block && names.includes(getArguments(each)[0] ?? ''))) return [];
+  const names = block.children.filter(({ key, parent }) => key === 'import' && parent === block).flatMap(getArguments);
+  if (!names.some((name) => listSharedNames(source).has(name))) return [];
   const { file } = locate(source, block.start);
   // Imported directives are among the block's children. Those of a snippet keep the snippet as their `parent`, and
   // those of a file lie in another file than the block.
@@ -62,7 +71,7 @@ function readEtcdBlock(source: Source, block: ConfigDirective): Section {
     const text = ['tls', ...words].join(' ');
     return tls ? [{ start: tls.start, end: tls.end, text }] : addRows([text]);
   };
-  const isInConfigMap = /^[ \t]*Corefile: *\|/m.test(source.text);
+  const isInConfigMap = findInText(source, /^[ \t]*Corefile: *\|/m) !== null;
   return {
     start: block.start,
     notes: parseDirectives(source).notes,

@@ -1,5 +1,6 @@
 /** Parses configuration files that consist of directives and blocks: nginx.conf, haproxy.cfg and the Corefile. */
 import { openFiles } from './files.ts';
+import { MAX_NOTES } from './notes.ts';
 import {
   type Field,
   getIndent,
@@ -43,6 +44,8 @@ class DirectiveParser {
   readonly #root: ConfigDirective = { key: '', name: '', start: 0, end: 0, values: [], children: [] };
   /** The blocks that are open, outermost first. */
   readonly #blocks = [this.#root];
+  /** The first top-level directive of each name. */
+  readonly #topLevel = new Map<string, ConfigDirective>();
   #strayBraceAt: number | undefined;
   #includeCount = 0;
 
@@ -75,6 +78,7 @@ class DirectiveParser {
     const parent = this.#blocks.at(-1) ?? this.#root;
     const directive = { key, name: key, start, end: start + key.length, values: [], children: [], parent };
     parent.children.push(directive);
+    if (parent === this.#root) this.#topLevel.getOrInsert(key, directive);
     this.all.push(directive);
     return directive;
   }
@@ -96,7 +100,7 @@ class DirectiveParser {
     if (this.#includeCount++ >= MAX_INCLUDES) return;
     const [path = ''] = getArguments(directive);
     // A Corefile can also import a snippet, which it defines as "(name) { … }".
-    const snippet = this.#root.children.find(({ key }) => key === `(${path})`);
+    const snippet = this.#topLevel.get(`(${path})`);
     if (snippet) directive.parent?.children.push(...snippet.children.slice(0, 50));
     if (snippet || STOCK_FILE.test(path)) return;
     const files = openFiles(this.#source, path, { at: directive.start, notes: this.notes });
@@ -125,7 +129,8 @@ function addValue(directive: ConfigDirective, token: string, start: number): voi
  */
 export const parseDirectives = parseOnce((source) => {
   const parser = new DirectiveParser(source);
-  return { all: parser.all, notes: parser.notes, unmatchedAt: parser.findUnmatchedBrace() };
+  // Every connection gets these notes, and a report shows no more.
+  return { all: parser.all, notes: parser.notes.slice(0, MAX_NOTES), unmatchedAt: parser.findUnmatchedBrace() };
 });
 
 export const readDirectives = (source: Source): ConfigDirective[] => parseDirectives(source).all;

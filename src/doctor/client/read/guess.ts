@@ -16,6 +16,7 @@ import {
   contains,
   type Field,
   type Format,
+  findInText,
   getOwnText,
   locate,
   type Rules,
@@ -272,7 +273,7 @@ function guessSection(source: Source, all: Literal[], library?: Library): Sectio
     unreadPart: inCode.unreadPart,
     add: (settings) => (library ? addArguments(source, library, settings) : addShownSettings(source, first, settings)),
     rules,
-    container: WORKLOAD.test(source.text) ? { mounts: [] } : undefined,
+    container: findInText(source, WORKLOAD) ? { mounts: [] } : undefined,
     assumptions: listAssumptions(source, files, library),
   };
   return [section];

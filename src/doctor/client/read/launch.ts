@@ -6,20 +6,37 @@ import { listContainers } from './containers.ts';
 import { describeLaunch, findFileRecord } from './engine.ts';
 import { followMounts, getFolder, joinPath, openFiles, openYamlFolder } from './files.ts';
 import { readCommands } from './manifests.ts';
+import { indexRanges } from './range-index.ts';
 import type { Client } from './row.ts';
-import { contains, type Launch, MAX_CONNECTIONS, type Section, type Source } from './source.ts';
+import { type Launch, MAX_CONNECTIONS, parseOnce, type Section, type Source } from './source.ts';
 import { readUnit } from './unit.ts';
 
 const CONFIG_FILE = /^[\w./@-]*(?:\.(?:ya?ml|toml|json|hcl|ini|conf|cfg|config|sh)|Corefile)$/;
 
+const indexLaunches = parseOnce((source) => {
+  const { commands } = readCommands(source);
+  return {
+    listCommands: indexRanges(commands, ({ words }) => words),
+    listOwners: indexRanges(listContainers(source), ({ node, variables }) => [node, ...variables]),
+  };
+});
+
+/** Each variable with the last command that gets it. Commands share their list until a variable changes. */
+const indexVariables = parseOnce((source) => {
+  const lastByList = new Map(readCommands(source).commands.map((command) => [command.variables, command]));
+  const lastByVariable = new Map(
+    [...lastByList].flatMap(([variables, command]) => variables.map((field) => [field, command] as const)),
+  );
+  return indexRanges([...lastByVariable], ([field]) => [field]);
+});
+
 /** The command, container or unit that the text at this offset belongs to, the most specific first. */
 function findLaunch(source: Source, at: number): Launch | undefined {
-  const { commands } = readCommands(source);
-  const setsVariable = ({ variables }: Launch) => variables.some((field) => contains(field, at));
+  const { listCommands, listOwners } = indexLaunches(source);
   return (
-    commands.findLast(({ words }) => words.some((word) => contains(word, at))) ??
-    listContainers(source).find((each) => contains(each.node, at) || setsVariable(each)) ??
-    commands.findLast(setsVariable) ??
+    listCommands(at).at(-1) ??
+    listOwners(at)[0] ??
+    indexVariables(source)(at).at(-1)?.[1] ??
     readUnit(source) ??
     source.launch
   );

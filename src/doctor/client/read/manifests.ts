@@ -4,9 +4,10 @@
  */
 import { readContainerCommand } from './container-commands.ts';
 import { listContainers, type ManifestContainer } from './containers.ts';
+import { indexRanges } from './range-index.ts';
 import { readShell } from './shell.ts';
 import type { ShellCommand } from './shell-command.ts';
-import { contains, getLead, getLine, parseOnce, type Source } from './source.ts';
+import { contains, getLead, getLine, parseOnce, type Source, type TextRange } from './source.ts';
 import { getChild, readYaml, writeYaml, type YamlNode } from './yaml.ts';
 
 /** Turns YAML lists of arguments, such as `command` and `args`, into one command. */
@@ -29,12 +30,10 @@ function toCommand(source: Source, lists: YamlNode[]): ShellCommand {
   };
 }
 
-/** Whether the text at this offset belongs to the container. That includes what a service merges from an anchor. */
-function isPartOf({ node, variables }: ManifestContainer, at: number): boolean {
+/** The parts of the text that belong to the container. That includes what a service merges from an anchor. */
+function listParts({ node, variables }: ManifestContainer): TextRange[] {
   const commands = ['entrypoint', 'command', 'healthcheck.test'].flatMap((key) => getChild(node, key) ?? []);
-  return [node, ...variables, ...commands, ...commands.flatMap(({ values }) => values)].some((each) =>
-    contains(each, at),
-  );
+  return [node, ...variables, ...commands, ...commands.flatMap(({ values }) => values)];
 }
 
 /** Puts the entry point before a service's `command`, which then holds only arguments. */
@@ -100,14 +99,16 @@ export const readCommands = parseOnce((source) => {
   const shellCommands = commands.filter(({ words }) => !flagLines.has(getLine(source, words[0]?.start ?? 0)));
   // Compose ignores its "x-" extensions, except for the parts that a service merges.
   const extensions = roots.flatMap(({ children }) => children).filter(({ key }) => key.startsWith('x-'));
+  const listContainersAt = indexRanges(containers, listParts);
+  const listExtensionsAt = indexRanges(extensions, (each) => [each]);
   const assignToContainers = (command: ShellCommand, index: number): ShellCommand[] => {
     // The first commands are those of the containers themselves, in the same order.
     const owner = containers[index];
     if (owner !== undefined) return [placeIn(owner, command)];
     const at = command.words[0]?.start ?? -1;
-    const around = containers.filter((each) => isPartOf(each, at));
+    const around = listContainersAt(at);
     if (around.length > 0) return around.map((each) => placeIn(each, command));
-    return containers.length > 0 && extensions.some((each) => contains(each, at)) ? [] : [command];
+    return containers.length > 0 && listExtensionsAt(at).length > 0 ? [] : [command];
   };
   return { ...shell, commands: [...listCommands, ...shellCommands].flatMap(assignToContainers) };
 });

@@ -10,7 +10,7 @@ import type { ClientConfig, ClientFault, ClientProgram, Doubt } from '../types.t
 import { getLineSpan, locate, type Note, type Source, type Splice, slice, type TextRange } from './source.ts';
 import { toEdits } from './to-edits.ts';
 
-const MAX_NOTES = 10;
+export const MAX_NOTES = 10;
 /** A line that may hold a secret. Its edits are not shown, unless they only correct a name. */
 const SECRET_LINE = /pass(?:w|phrase)|-pass\b|user|token|secret|credentials|auth|\s-u|@|\?|\.\w{3}:[^\d/]/i;
 /** Text that may be a password, "name:word" or "NAME=word". It catches secrets whose setting's name is misspelled. */

@@ -2,12 +2,14 @@
  * For a program that is not in the table of clients, narrows the literals of its file down to those that really reach
  * it: a variable may be set again later, or never be exported. guess.ts reads the result.
  */
+import { groupBy } from '../../../base/group.ts';
 import { listContainers } from './containers.ts';
 import { ADDRESS, CERTIFICATE_FILE, type Literal, listLiterals, PATH, SECRET, WORD_SETTING } from './literals.ts';
 import { readCommands } from './manifests.ts';
+import { indexRanges } from './range-index.ts';
 import { guessRole, splitName } from './roles.ts';
 import { readAssignments, readFlags } from './shell-syntax.ts';
-import { contains, type Field, isInline, type Source, UNRESOLVED } from './source.ts';
+import { contains, type Field, isInline, parseOnce, type Source, UNRESOLVED } from './source.ts';
 import { isShellFile } from './strict/script.ts';
 import { readUnit } from './unit.ts';
 
@@ -15,12 +17,18 @@ import { readUnit } from './unit.ts';
 export const ETCD_SERVER =
   /(?:listen|advertise)[-_](?:client|peer)[-_]urls|initial[-_]cluster\b|ETCD_DATA_DIR|grpc-proxy/i;
 
+/** `$NAME`, `${NAME}` or `$(NAME)`. Only Kubernetes allows dots and hyphens in a name. */
+const REFERENCE = /\$(?<=(?:(?<assigned>[\w.-]+)(?:: |=)"?)?\$)(?:\((?<dotted>[\w.-]+)|\{?(?<plain>\w+))/g;
+
+const listExpanded = parseOnce(({ text }) => {
+  const names = new Set<string | undefined>();
+  for (const { groups: { assigned, dotted, plain = dotted } = {} } of text.matchAll(REFERENCE))
+    if (plain !== assigned) names.add(plain);
+  return names;
+});
+
 /** Whether the text uses the variable, other than in NAME=$NAME. It then probably passes the value on as an argument. */
-function isExpanded({ text }: Source, { key }: Field): boolean {
-  const name = key.replace(/\W/g, '.');
-  const notInOwnAssignment = `(?<!\\b${name}(?:: |=)"?)`;
-  return new RegExp(`${notInOwnAssignment}\\$[{(]?${name}\\b`).test(text);
-}
+const isExpanded = (source: Source, { key }: Field): boolean => listExpanded(source).has(key);
 
 /**
  * The literals (address-like and path-like values) of this file and of the variables that it loads, without those that
@@ -33,14 +41,16 @@ export function listEffective(source: Source): Literal[] {
   const unit = readUnit(source);
   const isShell = unit !== undefined || isShellFile(source) || source.currentFile.path?.endsWith('.env');
   const launches = [...listContainers(source), ...commands.filter(({ container }) => container).slice(0, 50)];
-  const loadedVariables = [...new Set([...variables, ...launches.flatMap((each) => each.variables)])].slice(0, 500);
+  const loadedVariables = [...new Set([...variables, ...launches.flatMap((each) => each.variables)])];
+  const listVariablesAt = indexRanges(loadedVariables, (each) => [each]);
+  const listReplacedAt = indexRanges(replacedRanges, (each) => [each]);
   return listLiterals(source).flatMap((literal) => {
     const lastOffset = literal.end - 1;
-    const variable = loadedVariables.find((each) => contains(each, lastOffset));
+    const [variable] = listVariablesAt(lastOffset);
     if (variable === undefined) {
       // The source's text also has the files that this one loads. Of those, only the loaded variables count.
       const isInOwnFile = (unit?.files ?? [source]).some(({ currentFile }) => contains(currentFile, lastOffset));
-      return isInOwnFile && !(isShell && replacedRanges.some((each) => contains(each, lastOffset))) ? literal : [];
+      return isInOwnFile && !(isShell && listReplacedAt(lastOffset).length > 0) ? literal : [];
     }
     // The variable's note, such as a missing "export", matters only if the program has to get it from the environment.
     return { ...literal, note: isShell && !isExpanded(source, variable) ? variable.note : undefined };
@@ -74,11 +84,11 @@ export function listPassed(source: Source): Literal[][] {
   if (!source.isVerbatimFile) return [];
   const isShell = readUnit(source) !== undefined || isShellFile(source);
   const commands = readCommands(source).commands.slice(0, 200);
+  const withFlags = commands.filter(({ words }) => words.some(({ text }) => /^--?\w/.test(text)));
+  const byContainer = groupBy(withFlags, ({ container }) => container);
   const containers = listContainers(source).map(({ variables, container }) => ({
     variables,
-    words: commands
-      .filter((each) => each.container === container && each.words.some(({ text }) => /^--?\w/.test(text)))
-      .flatMap(({ words }) => words),
+    words: byContainer.get(container)?.flatMap(({ words }) => words) ?? [],
   }));
   const byAddress = new Map<number, Literal[]>();
   for (const { variables, words } of isShell ? commands : containers) {

@@ -4,6 +4,7 @@ import { quote, quoteUnitWord } from '../../../base/quote.ts';
 import { splitShellWords } from '../../../base/shell-words.ts';
 import { getFolder, joinPath, openFiles } from './files.ts';
 import { findMeant, noteLostSetting, rename, replace, unmatchedQuote } from './notes.ts';
+import { indexRanges } from './range-index.ts';
 import type { ShellCommand } from './shell-command.ts';
 import {
   CRON_LINE,
@@ -26,7 +27,6 @@ import {
   type Word,
 } from './shell-syntax.ts';
 import {
-  contains,
   type Field,
   getLead,
   getOwnText,
@@ -114,8 +114,9 @@ class ShellReader {
    */
   #readUnit({ files, dropped, variables, user, directives }: NonNullable<ReturnType<typeof readUnit>>): void {
     const source = this.#source;
+    const listDroppedAt = indexRanges(dropped, (each) => [each]);
     // A line that starts with ";" is a comment.
-    const isActive = (at: number) => !dropped.some((each) => contains(each, at)) && !/^\s*;/.test(getLead(source, at));
+    const isActive = (at: number) => listDroppedAt(at).length === 0 && !/^\s*;/.test(getLead(source, at));
     const lines = files
       .flatMap(({ currentFile }) => splitCommands(source, currentFile))
       .filter(([first]) => first && isActive(first.start));
@@ -306,17 +307,16 @@ class ShellReader {
       .slice(0, MAX_WORDS)
       .flatMap((span) => this.#expand(span, requote, outerWords))
       .slice(0, MAX_WORDS);
+    const writtenStarts = new Set(spans.map(({ start }) => start));
     // Only one level of nesting is followed, and only in words that are written here, not those from a variable.
     for (const [index, word] of outerWords === undefined ? words.entries() : [])
-      if (spans.some(({ start }) => start === word.start))
-        this.#visitNested(word, words.slice(Math.max(0, index - 50), index));
+      if (writtenStarts.has(word.start)) this.#visitNested(word, words.slice(Math.max(0, index - 50), index));
     this.#applyBuiltin(words);
     const isAssignment = this.#assign(words);
     if (outerWords === undefined && statement) this.outline.noteApplied(statement, isAssignment);
     if (isAssignment) return words;
     const allWords = [...(outerWords ?? []), ...words];
     const isScriptLine = outerWords === undefined && !this.#unit && isShellFile(source);
-    const startNotes = isScriptLine ? checkCommandStart(source, words) : [];
     this.commands.push({
       words: allWords,
       variables: this.variables,
@@ -328,7 +328,7 @@ class ShellReader {
       directives: this.#launch.directives,
       user: findSwitchedUser(allWords) ?? this.#launch.user,
       folder: this.#folder,
-      notes: [...this.#notes.slice(0, 20), ...startNotes, ...notes],
+      notes: [...this.#notes.slice(0, 20), ...(isScriptLine ? checkCommandStart(source, words) : []), ...notes],
       insert: (...args) => insertWords(source, ...args),
     });
     return words;

@@ -274,6 +274,12 @@ export function createSource(raw: string, options: ReadOptions): Source {
 /** Caches a parser's result for each source, because several rows of the table use the same parser. */
 export const parseOnce = <T>(parse: (source: Source) => T): ((source: Source) => T) => memoizeWeakly(parse);
 
+const getMatches = parseOnce(() => new Map<string, RegExpExecArray | null>());
+
+/** Searches the whole text only once, however many connections or lines ask for the pattern. */
+export const findInText = (source: Source, pattern: RegExp): RegExpExecArray | null =>
+  getMatches(source).getOrInsertComputed(String(pattern), () => pattern.exec(source.text));
+
 /** The line number of an offset, from 1. A value from the environment has line 0. */
 export function getLine({ lineStarts }: Source, offset: number): number {
   let [low, high] = [0, lineStarts.length];

@@ -37,6 +37,17 @@ function applySplices(source: Source, range: TextRange, splices: InlineSplice[])
   return text + source.text.slice(at, range.end);
 }
 
+/** Bisects for the last offset from which the text up to `end` does not occur earlier in its line. */
+function findUniqueStart({ text }: Source, lineStart: number, { start, end }: TextRange): number {
+  let [low, high] = [lineStart, start];
+  while (low < high) {
+    const middle = Math.ceil((low + high) / 2);
+    if (text.indexOf(text.slice(middle, end), lineStart) < middle) high = middle - 1;
+    else low = middle;
+  }
+  return low;
+}
+
 /** @returns [] if a change spans lines, which an `Edit` cannot express */
 export function toEdits(source: Source, splices: readonly Splice[]): Edit[] {
   const distinct = uniqBy(splices, (splice) => JSON.stringify(splice));
@@ -45,7 +56,7 @@ export function toEdits(source: Source, splices: readonly Splice[]): Edit[] {
     const line = getLineSpan(source, group.start);
     if (group.end > line.end) return [];
     // An edit replaces the first occurrence of `old` in its line, so `old` is extended to the left until it is that one.
-    while (source.text.indexOf(slice(source, group), line.start) < group.start) group.start--;
+    group.start = findUniqueStart(source, line.start, group);
     const text = applySplices(source, group, group.splices);
     if (text === slice(source, group)) continue;
     const [before, after] = [source.text.slice(line.start, group.start), source.text.slice(group.end, line.end)];

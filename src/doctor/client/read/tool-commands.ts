@@ -8,6 +8,7 @@ import type { Word } from './shell-syntax.ts';
 import {
   type Field,
   findField,
+  findInText,
   findText,
   isPlainWord,
   type Section,
@@ -120,7 +121,7 @@ export const readEtcdctl =
     );
     const isOffline = subcommand?.text === 'snapshot' && !words.some(({ text }) => text === 'save');
     // etcdctl without settings is no client in a paste, or in etcd's own unit.
-    const mayUseDefaults = subcommand && !source.knownClientsOnly && !ETCD_SERVER.test(source.text);
+    const mayUseDefaults = subcommand && !source.knownClientsOnly && !findInText(source, ETCD_SERVER);
     if (isOffline || (!hasSettings && !mayUseDefaults)) return undefined;
     const api = findText(section, ['ETCDCTL_API']);
     const isV2 = api === '2' || (api === undefined && V2_COMMAND.test(subcommand?.text ?? ''));

@@ -32,14 +32,16 @@ export function writeYaml(text: string): string {
 }
 
 /** Limits on the work for one map, because the text may be anything that the user has pasted. */
-const MAX_COMPARED_KEYS = 200;
 const MAX_MERGED_MAPS = 9;
 const MAX_KEYS_PER_MERGED_MAP = 99;
 
 function findRepeated({ items }: YAMLMap.Parsed, children: YamlNode[]): YamlNode | undefined {
-  const keys = items.slice(0, MAX_COMPARED_KEYS).map(({ key }) => String(key));
-  const repeated = keys.find((key, index) => key !== '<<' && keys.indexOf(key) < index);
-  return children.find(({ key }) => key === repeated);
+  const seen = new Set<string>();
+  for (const name of items.map(({ key }) => String(key))) {
+    if (name !== '<<' && seen.has(name)) return children.find(({ key }) => key === name);
+    seen.add(name);
+  }
+  return undefined;
 }
 
 function getKind(node: ParsedNode | null): YamlNode['kind'] {

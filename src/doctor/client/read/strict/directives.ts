@@ -7,6 +7,7 @@ import { type ConfigDirective, getArguments, parseDirectives } from '../directiv
 import {
   append,
   checkSpelling,
+  MAX_NOTES,
   noteInvalidValue,
   noteMissing,
   noteNotAllowed,
@@ -16,7 +17,7 @@ import {
   toWords,
   unmatchedQuote,
 } from '../notes.ts';
-import { getLead, getLineSpan, type Note, parseOnce, type Source, slice, type Value } from '../source.ts';
+import { findInText, getLead, getLineSpan, type Note, parseOnce, type Source, slice, type Value } from '../source.ts';
 import {
   COREDNS_PLUGINS,
   HAPROXY_KEYWORDS,
@@ -102,7 +103,7 @@ function checkNginxValue(source: Source, directive: ConfigDirective): Note[] {
   if (/^(?:proxy|grpc)_\w+_timeout$/.test(key) && !/^\d[\w ]*$/.test(value.text)) return [noteInvalidValue(directive)];
   if (key !== 'proxy_pass' || parent?.key !== 'location' || /^https?:\/\//i.test(value.text)) return [];
   // The correction chooses https if the text has any TLS setting for a proxied connection.
-  const url = `${source.text.includes('proxy_ssl_') ? 'https' : 'http'}://${value.text.replace(/^\w+:\/\//, '')}`;
+  const url = `${findInText(source, /proxy_ssl_/) ? 'https' : 'http'}://${value.text.replace(/^\w+:\/\//, '')}`;
   return [noteRefusal(value.start, t`The address needs http:// or https://.`, replace(value, url))];
 }
 
@@ -186,9 +187,7 @@ function checkHaproxyLine(source: Source, line: ConfigDirective, section: string
 }
 
 /** Reports a reference to a backend that this file does not define. */
-function checkBackendName(source: Source, { key, values: [name] }: ConfigDirective, backends: string[]): Note[] {
-  if (!/^(?:default|use)_backend$/.test(key) || name === undefined) return [];
-  if (/[%$]/.test(name.text) || backends.includes(name.text)) return [];
+function noteUndefinedBackend(source: Source, name: Value, backends: string[]): Note[] {
   const typo = checkSpelling(source, toName(name), backends);
   if (typo !== undefined) return [typo];
   // The typo may also be in the definition. Without a similar name, another file may define the backend.
@@ -216,7 +215,15 @@ export const checkHaproxy = parseOnce((source): Note[] => {
     // A keyword before the first section is reported only if the text has a backend: otherwise it may be an excerpt.
     if (section === '' && backends.length > 0 && HAPROXY_KEYWORDS.includes(line.key)) notes.push(noteNotAllowed(line));
   }
-  return [...notes, ...lines.flatMap((line) => checkBackendName(source, line, backends))];
+  const defined = new Set(backends);
+  const undefinedNames = lines
+    .flatMap(({ key, values }) => (/^(?:default|use)_backend$/.test(key) ? values.slice(0, 1) : []))
+    .filter(({ text }) => !/[%$]/.test(text) && !defined.has(text));
+  // Each name is compared with all backends, so only those that a report can show are looked at.
+  return [
+    ...notes,
+    ...undefinedNames.slice(0, MAX_NOTES).flatMap((name) => noteUndefinedBackend(source, name, backends)),
+  ];
 });
 
 const ETCD_PROPERTIES = toWords(

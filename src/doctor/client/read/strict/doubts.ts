@@ -4,6 +4,7 @@
  * from reporting a failure that the real script may not have.
  */
 import { t } from '../../../../base/language.ts';
+import { memoizeWeakly } from '../../../../base/memoize.ts';
 import { FILE_ROLES } from '../../evidence.ts';
 import type { ReadSettings } from '../../types.ts';
 import type { ConnectionSettings } from '../edit.ts';
@@ -20,7 +21,17 @@ import {
   type Statement,
 } from '../shell-outline.ts';
 import { ASSIGNMENT } from '../shell-syntax.ts';
-import { contains, getLead, type Note, type Section, type Source, slice, type Value } from '../source.ts';
+import {
+  contains,
+  getLead,
+  type Launch,
+  type Note,
+  parseOnce,
+  type Section,
+  type Source,
+  slice,
+  type Value,
+} from '../source.ts';
 import { readUnit } from '../unit.ts';
 import { isScript, isShellFile } from './script.ts';
 
@@ -28,16 +39,20 @@ import { isScript, isShellFile } from './script.ts';
 const WRAPPERS =
   toWords(`sudo doas su runuser exec command env time timeout nice ionice nohup flock watch alias sh bash dash
   export local readonly declare docker podman nerdctl kubectl crictl oc`);
-const MAX_STATEMENTS = 5000;
+/** Each command is compared with every statement that sets a variable. */
+const MAX_WRITERS = 5000;
 const CONNECTION_FLAG = /^["']?(?:--(?:ca|cert|key|private|endpoint|etcd|insecure|user|resolve)|-[kE]$)/;
 /** The subcommands of etcdctl whose next word is a key, an ID or a name. */
 const TAKES_OPERAND = /^(?:put|compact(?:ion)?|add|remove|update|promote|move-leader|grant|revoke)$/;
 
+const mapCommands = parseOnce(
+  (source) => new Map<Launch, ShellCommand>(readCommands(source).commands.map((command) => [command, command])),
+);
+
 /** The command in which a connection is written. Variables on their own have none. */
 export function findCommand(source: Source, { launch, start }: Section): ShellCommand | undefined {
-  return readCommands(source).commands.find(
-    (each) => each === launch && each.words.some((word) => contains(word, start)),
-  );
+  const command = launch && mapCommands(source).get(launch);
+  return command?.words.some((word) => contains(word, start)) ? command : undefined;
 }
 
 /** The doubt about a command that the reader cannot follow. */
@@ -67,13 +82,23 @@ function listPassed({ defined }: Outline, { words }: Statement): string[] {
   return [...listAssigned(words), ...(hasFlags ? [ARGUMENTS] : [])];
 }
 
+/** The statements that set or pass on variables, the last one first. */
+const indexStatements = memoizeWeakly((outline: Outline) => ({
+  writers: outline.statements
+    .map((statement, index) => ({ statement, index, passed: listPassed(outline, statement) }))
+    .filter(({ statement, passed }) => statement.writes.length + passed.length > 0)
+    .reverse(),
+  positions: new Map(outline.statements.map((statement, index) => [statement, index])),
+  usesDefinitions: outline.statements.some(({ words }) => outline.defined.has(words[0] ?? '')),
+}));
+
 /**
  * Walks backward through the statements that set a variable on which the command depends. The reader applies
  * assignments from top to bottom, which is right only for those that always run before the command.
  * @param inherited the variables that the program reads from its environment
  */
 function checkVariables(outline: Outline, command: ShellCommand | undefined, inherited: string[]): Note[] {
-  const { statements, defined } = outline;
+  const { writers, positions, usesDefinitions } = indexStatements(outline);
   const ownStatement = command?.statement;
   const { blocks = [], words = [] } = ownStatement ?? {};
   const isAlias = words[0] === 'alias';
@@ -81,18 +106,15 @@ function checkVariables(outline: Outline, command: ShellCommand | undefined, inh
   // A function, an alias or a stored command runs where it is used, so later lines count too.
   const isDeferred = isInFunctionOrAlias || command?.nesting === 'stored';
   // Variables without a command, and an alias that the file never uses, take effect after the last line.
-  const runsLast =
-    ownStatement === undefined || (isAlias && !statements.some((each) => defined.has(each.words[0] ?? '')));
-  const position = runsLast ? statements.length : statements.indexOf(ownStatement);
+  const runsLast = ownStatement === undefined || (isAlias && !usesDefinitions);
+  const position = runsLast ? positions.size : (positions.get(ownStatement) ?? -1);
   const usedVariables = words.filter((_, index) => !isOperand(words, index)).flatMap(listReferences);
   const relevantVariables = new Set([ANY_VARIABLE, ...inherited, ...usedVariables, ...(isAlias ? [ARGUMENTS] : [])]);
-  for (const [index, each] of [...statements.entries()].reverse()) {
+  for (const { statement: each, index, passed } of writers) {
     const isLater = index > position;
     const sharesLoop = each.blocks.some((block) => block.kind === 'loop' && blocks.includes(block));
     if (each === ownStatement || (isLater && !isDeferred && !sharesLoop)) continue;
-    const name = [...each.writes, ...(isInFunctionOrAlias ? listPassed(outline, each) : [])].find((one) =>
-      relevantVariables.has(one),
-    );
+    const name = [...each.writes, ...(isInFunctionOrAlias ? passed : [])].find((one) => relevantVariables.has(one));
     if (name === undefined) continue;
     if (name === ANY_VARIABLE || name === ARGUMENTS)
       return [noteDoubt(each.start, t`This line may pass settings that are only known at run time.`)];
@@ -164,7 +186,7 @@ export function listDoubts({ source, section, rules }: ConnectionSettings, confi
   const isWholeScript = isScript(source) || isShellFile(source) || readUnit(source) !== undefined;
   // Outside a script, only a command line has shell constructs to doubt.
   if (!isWholeScript && !(section.words && command?.statement)) return [];
-  if (outline.statements.length > MAX_STATEMENTS) return [notFollowed(section.start)];
+  if (indexStatements(outline).writers.length > MAX_WRITERS) return [notFollowed(section.start)];
   // The settings that are environment variables. "URL" is only the reader's key for the argument of curl or wget.
   const inherited = Object.values(rules.settings)
     .flat()

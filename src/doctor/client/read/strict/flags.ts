@@ -137,8 +137,8 @@ function checkSubcommand(source: Source, section: Section): Note[] {
 }
 
 /** etcdctl does not start if a flag and its variable are both set. */
-function checkConflict(source: Source, section: Section, flag: Field): Note[] {
-  const variable = findField(section, [toVariable(`etcdctl${flag.key.slice(1)}`)]);
+function checkConflict(source: Source, fieldsByKey: Map<string, Field>, flag: Field): Note[] {
+  const variable = fieldsByKey.get(toVariable(`etcdctl${flag.key.slice(1)}`));
   // A variable may not reach etcdctl, for example because it is not exported.
   if (variable === undefined || variable.note?.kind === 'lost') return [];
   const fact = t`etcdctl does not start if both ${variable.key} and ${flag.key} are set.`;
@@ -157,13 +157,16 @@ export function checkEtcdctl(source: Source, section: Section): Note[] {
   const api = findField(section, ['ETCDCTL_API']);
   // A variable with a note already has another problem, such as a missing `export`.
   const isApiInvalid = api && !api.note && !/^3$|\$/.test(api.values[0]?.text ?? '');
+  const fieldsByKey = new Map(
+    section.fields.filter(({ values }) => values[0]?.text !== '').map((each) => [each.key, each]),
+  );
   // Long flags that are written with one dash, such as -cacert.
   const oneDash = section.fields.filter(({ key }) => ETCDCTL_FLAGS.includes(`-${key}`));
   return [
     ...(isApiInvalid ? [noteInvalidValue(api)] : []),
     ...[...listFlags(section), ...oneDash].flatMap((flag) => [
       ...checkFlag(source, flag, ETCDCTL_FLAGS),
-      ...checkConflict(source, section, flag),
+      ...checkConflict(source, fieldsByKey, flag),
     ]),
     ...(section.fields.some(({ key }) => key.startsWith('--')) ? checkSubcommand(source, section) : []),
     ...checkMovedCommands(source),

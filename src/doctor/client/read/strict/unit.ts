@@ -3,6 +3,7 @@
  * variables that systemd does not expand as a shell would.
  */
 import { t } from '../../../../base/language.ts';
+import { memoizeWeakly } from '../../../../base/memoize.ts';
 import { FILE_ROLES } from '../../evidence.ts';
 import type { Doubt, ReadSettings } from '../../types.ts';
 import type { ConnectionSettings } from '../edit.ts';
@@ -10,7 +11,7 @@ import { joinPath } from '../files.ts';
 import { readCommands } from '../manifests.ts';
 import { noteGap, noteLostSetting, replace } from '../notes.ts';
 import { listReferences } from '../shell-outline.ts';
-import { contains, findField, type Note, slice } from '../source.ts';
+import { contains, findField, type Launch, type Note, slice } from '../source.ts';
 import { findCommand } from './doubts.ts';
 
 /**
@@ -31,15 +32,18 @@ const SANDBOX: { directive: RegExp; paths?: RegExp; doubt?: Doubt }[] = [
   { directive: /^RestrictAddressFamilies=(?![^~]*AF_INET)/ },
 ];
 
-export function checkSandbox({ section: { launch, folder = '/' } }: ConnectionSettings, config: ReadSettings): Note[] {
-  const files = FILE_ROLES.flatMap((role) => config[role]?.path ?? []).map((path) => joinPath(folder, path));
-  // Of several directives with the same name, the last one is kept.
-  const lastByName = new Map(launch?.directives?.map((each) => [each.name, each]));
-  return [...lastByName.values()].flatMap(({ name, value, start }) => {
+/** All commands of a unit share its directives. Of several with the same name, the last one counts. */
+const listSandboxRules = memoizeWeakly((directives: NonNullable<Launch['directives']>) =>
+  [...new Map(directives.map((each) => [each.name, each])).values()].flatMap(({ name, value, start }) => {
     const rule = SANDBOX.find(({ directive }) => directive.test(`${name}=${value}`));
     const isSwitchedOff = /^(?:no|false|off|0)$/i.test(value);
-    if (rule === undefined || isSwitchedOff) return [];
-    const { paths, doubt } = rule;
+    return rule === undefined || isSwitchedOff ? [] : { ...rule, name, start };
+  }),
+);
+
+export function checkSandbox({ section: { launch, folder = '/' } }: ConnectionSettings, config: ReadSettings): Note[] {
+  const files = FILE_ROLES.flatMap((role) => config[role]?.path ?? []).map((path) => joinPath(folder, path));
+  return listSandboxRules(launch?.directives ?? []).flatMap(({ name, start, paths, doubt }) => {
     if (paths && !files.some((path) => paths.test(path))) return [];
     return { ...noteGap(start, t`${name}= changes what the service can access. The doctor tested without it.`), doubt };
   });

@@ -19,7 +19,7 @@ import { checkLiteral } from './flags.ts';
 import { checkMounts } from './mounts.ts';
 
 /** A URL's login and path may contain `$` or `%` without being a variable. */
-const LOGIN_OR_PATH = /\/\/.*@|(?<=:\d+)\/[^,]*/g;
+const LOGIN_OR_PATH = /(?<!\/)\/\/.*@|(?<=:\d+)\/[^,]*/g;
 
 /** Limits the work for a very long list. */
 const MAX_VALUES = 100;

@@ -15,7 +15,16 @@ import {
   replace,
   toWords,
 } from '../notes.ts';
-import { getIndent, getOwnText, type Note, parseOnce, type Section, type Source, slice } from '../source.ts';
+import {
+  findInText,
+  getIndent,
+  getOwnText,
+  type Note,
+  parseOnce,
+  type Section,
+  type Source,
+  slice,
+} from '../source.ts';
 import { getChild, parseWhole, readYaml, type YamlNode } from '../yaml.ts';
 import { checkLiteral } from './flags.ts';
 
@@ -127,17 +136,21 @@ const KUBEADM: Schema = {
   '/external': toWords('endpoints httpEndpoints caFile certFile keyFile'),
 };
 
-export const checkKubeadm = (source: Source): Note[] =>
-  readYaml(source).nodes.flatMap((map) => (map.key === 'etcd' ? checkKeys(source, map, '', KUBEADM) : []));
+export const checkKubeadm = parseOnce((source): Note[] =>
+  readYaml(source).nodes.flatMap((map) => (map.key === 'etcd' ? checkKeys(source, map, '', KUBEADM) : [])),
+);
 
 /** Patroni ignores unknown keys, but does not start without these. */
 const PATRONI_REQUIRED = toWords('scope name restapi postgresql');
 
+const findEtcdSection = parseOnce((source) =>
+  readYaml(source)
+    .nodes.flatMap(({ children }) => children)
+    .find(({ key }) => /^etcd3?$/.test(key)),
+);
+
 export function checkPatroni(source: Source, section: Section): Note[] {
-  const {
-    roots: [root],
-    nodes,
-  } = readYaml(source);
+  const [root] = readYaml(source).roots;
   if (root === undefined || section.style !== 'key') return [];
   const notes: Note[] = [];
   const has = (key: string) => section.fields.some((field) => field.key === key) || getChild(root, key) !== undefined;
@@ -148,7 +161,7 @@ export function checkPatroni(source: Source, section: Section): Note[] {
     notes.push({ ...note, settingName: `${other.key}:`, words: t`Remove the ${other.key} section.` });
   }
   const isPatronisOwnFile = root.children.some(({ key }) => /^(?:scope|restapi|bootstrap)$/.test(key));
-  const nested = nodes.flatMap(({ children }) => children).find(({ key }) => /^etcd3?$/.test(key));
+  const nested = findEtcdSection(source);
   if (isPatronisOwnFile && nested && !getChild(root, 'etcd3') && !getChild(root, 'etcd')) {
     const note = noteLostSetting(nested.start, t`${nested.key} is indented, so it belongs to the section above it.`);
     notes.push({ ...note, settingName: `${nested.key}:`, words: t`Move the section to the top level.` });
@@ -160,7 +173,8 @@ export function checkPatroni(source: Source, section: Section): Note[] {
   notes.push(...addresses.flatMap((field) => checkLiteral(field, field.values[0])));
   // Missing sections are reported only for a file that looks complete. Otherwise other files or variables may supply
   // them.
-  const isComplete = /^ +data_dir:/m.test(source.text) && /^ +connect_address:/m.test(source.text) && !source.launch;
+  const isComplete =
+    findInText(source, /^ +data_dir:/m) && findInText(source, /^ +connect_address:/m) && !source.launch;
   for (const name of isComplete ? ['restapi', 'postgresql'] : [])
     if (has(name) && !has(`${name}.listen`))
       notes.push({ ...noteMissing(root.start, `${name}.listen`), kind: 'unseen' });
