@@ -18,7 +18,9 @@ import { formatTable, type Row, table } from './report.ts';
 import { restoreKeys } from './restore-keys.ts';
 import { runningCluster } from './running-cluster.ts';
 import { slips } from './slips.ts';
+import { ctrlC } from './width/ctrl-c.ts';
 import { openScreens } from './width/open-screens.ts';
+import { readers } from './width/readers.ts';
 import { withoutProfile } from './without-profile.ts';
 
 type Section = 'speed' | 'pi' | 'width';
@@ -48,6 +50,8 @@ const PARTS: Record<string, Part> = {
     needsLab: true,
     measure: async () => [...(await newCluster(5, PI)), ...(await runningCluster(5, PI))],
   },
+  readers: { section: 'width', measure: readers },
+  'ctrl-c': { section: 'width', measure: ctrlC },
   clients: { measure: clients },
   slips: { measure: slips },
   heap: { section: 'width', needsLab: true, measure: openScreens },

@@ -2,6 +2,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
+import { unlessAborted } from '../src/base/parallel.ts';
 import { quoteAll } from '../src/base/quote.ts';
 import { sleep } from '../test/setup/process.ts';
 import { readProcessCpu } from './cpu.ts';
@@ -39,6 +40,15 @@ export class Pty {
     const pressed = performance.now();
     this.#child.stdin.write(key);
     await this.#nextOutput();
+    return { elapsedMs: performance.now() - pressed };
+  }
+
+  /** Times from Ctrl-C to the end of the command. */
+  async interrupt(): Promise<Run> {
+    const pressed = performance.now();
+    this.#child.stdin.write('\x03');
+    const [code] = await unlessAborted(this.#closed, AbortSignal.timeout(TIMEOUT_MS));
+    if (code !== 130) throw new Error(`not interrupted: ${code} ${this.#output.subarray(-400)}`);
     return { elapsedMs: performance.now() - pressed };
   }
 
