@@ -1,6 +1,7 @@
 /** Reads one key of the running cluster, and shows its value, size, revision and lease. */
 
 import { type ReactNode, useMemo, useState } from 'react';
+import { WizardError } from '../../../src/base/errors.ts';
 import { t } from '../../../src/base/language.ts';
 import { abbreviateKey } from '../../../src/etcd/key-text.ts';
 import { useWindowSize } from '../../../src/terminal/ink.ts';
@@ -25,22 +26,34 @@ export function ValueScreen({ name, browser, keyName, onBack }: ValueScreenProps
   const { columns } = useWindowSize();
   const [reloads, setReloads] = useState(0);
   const { value: key, error } = useLoaded(() => browser.read(keyName), `${reloads}`);
-  const body = useMemo(() => key && renderKey(key, columns - 2), [key, columns]);
+  const isDeleted = error instanceof WizardError && error.code === 'bad-input';
+  const body = useMemo(
+    () => (isDeleted ? renderDeleted(keyName, columns - 2) : key && renderKey(key, columns - 2)),
+    [isDeleted, keyName, key, columns],
+  );
   useBindings([
     (body ?? error) !== undefined && { keys: [KEYS.checkAgain], hint: t`reload`, run: () => setReloads(reloads + 1) },
     body !== undefined && { keys: [KEYS.back, 'left'], hint: t`back`, run: onBack },
   ]);
-  if (error !== undefined) return <ErrorScreen {...{ error, onBack }} />;
+  if (error !== undefined && !isDeleted) return <ErrorScreen {...{ error, onBack }} />;
   if (body === undefined) return <LoadingScreen name={name} what={t`reading the value`} onBack={onBack} />;
   return <Frame title={line(bold(name), dim(t`   keys, read-only`))} body={body} />;
 }
+
+const renderName = (name: string, cells: number): Rows =>
+  paragraph(abbreviateKey(name), cells, { indent: 1, role: 'accent' });
+
+const renderDeleted = (name: string, cells: number): Rows => [
+  renderName(name, cells),
+  notice('note', t`This key was deleted, or its lease has expired.`, cells),
+];
 
 function renderKey(key: LiveKey, cells: number): Rows {
   const { facts, notes, valueLines } = describeKey(key);
   const warning = describeLostQuorum(key);
   const labelCells = Math.max(...facts.map(([label = '']) => width(label))) + 2;
   return [
-    paragraph(abbreviateKey(key.name), cells, { indent: 1, role: 'accent' }),
+    renderName(key.name, cells),
     facts.map(([label = '', text]) => line(' ', fitWidth(dim(label), labelCells), text)),
     warning !== undefined && notice('warn', warning, cells),
     notes.map((note) => notice('note', note, cells)),

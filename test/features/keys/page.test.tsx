@@ -37,6 +37,23 @@ describe('the keys page', () => {
     expect(screen.text()).not.toContain('ter2');
   });
 
+  test.each([
+    ['bad-input', 'This key was deleted', 'Something went wrong'],
+    ['quorum', 'Something went wrong', 'This key was deleted'],
+  ] as const)('tells a deleted key from a failure, and reloads after either: %s', async (code, shown, hidden) => {
+    const browser = fakeBrowser({ greeting: 'hello' });
+    const screen = await openBrowser(browser);
+    await screen.shows('❯ greeting');
+    await screen.press(KEY.enter);
+    await screen.shows('hello');
+    vi.spyOn(browser, 'read').mockRejectedValueOnce(new WizardError(code, 'Not read.'));
+    await screen.press('r');
+    await screen.fits(shown);
+    expect(screen.text()).not.toContain(hidden);
+    await screen.press('r');
+    await screen.shows('hello');
+  });
+
   test('turns pages in both directions', async () => {
     const names = Array.from({ length: 150 }, (_, index) => [`key${1000 + index}`, '']);
     const screen = await openBrowser(fakeBrowser(Object.fromEntries(names)));
