@@ -17,6 +17,7 @@ import { isBlocked, listUnmet, type PreflightFinding } from '../plan/finding.ts'
 import type { PlanChange } from '../plan/interaction.ts';
 import type { Plan, Waiting } from '../plan/types.ts';
 import { needsSnapshotFirst } from '../plan/upgrade-snapshot.ts';
+import { requireMemberAccess } from '../state/member-access.ts';
 import { recordApplied, recordUnchanged } from './applied-record.ts';
 import { listClientAdvice } from './client-settings.ts';
 import { addProgress, assertNoStop, createUnfinishedError } from './failures.ts';
@@ -31,7 +32,7 @@ import { announceReading, readChangedHosts, recordHealthy } from './record-healt
 import { conclude, recordDecisions } from './record-run.ts';
 import { toSummary } from './summary.ts';
 import { DATA_DIFFERS, finishComparison, settleEarlierRestart, withEarlierRestart } from './verify/earlier-restart.ts';
-import { requireMemberAccess, verifyRun } from './verify/run.ts';
+import { verifyRun } from './verify/run.ts';
 
 export interface ConvergeResult {
   outcome: 'healthy' | 'removed' | 'nothing-to-do' | 'declined';

@@ -52,6 +52,7 @@ export async function readKeyPage(client: Pick<KeyClient, 'listKeys'>, query: Ke
   const { prefix, filter, from } = query;
   const limit = filter ? NAMES_PER_REQUEST.filter : NAMES_PER_REQUEST.folder;
   const window = new KeyWindow(prefix, from);
+  const foldedFilter = filter && foldCase(filter);
   const page: KeyPage = { entries: [] };
   let namesRead = 0;
   let keysCounted = 0;
@@ -64,7 +65,7 @@ export async function readKeyPage(client: Pick<KeyClient, 'listKeys'>, query: Ke
       const name = key.toString('latin1');
       // The key is in the folder that was just listed.
       if (name < window.start) continue;
-      const entry = toEntry(name, revision, query);
+      const entry = toEntry(name, revision, { prefix, filter: foldedFilter });
       if (entry && page.entries.length === PAGE_ENTRIES) return { ...page, next: entry.name };
       if (entry) page.entries.push(entry);
       window.start = entry?.isFolder ? skipPrefix(entry.name) : `${name}\0`;
@@ -77,9 +78,9 @@ export async function readKeyPage(client: Pick<KeyClient, 'listKeys'>, query: Ke
   return { ...page, next: window.start };
 }
 
-/** @returns undefined if the filter excludes the key */
+/** @returns undefined if the filter, whose case is folded, excludes the key */
 function toEntry(name: string, revision: number, { prefix, filter }: KeyQuery): PageEntry | undefined {
-  if (filter && !foldCase(name.slice(prefix.length)).includes(foldCase(filter))) return undefined;
+  if (filter && !foldCase(name.slice(prefix.length)).includes(filter)) return undefined;
   const folder = filter ? undefined : findSubfolder(name, prefix);
   return folder === undefined ? { name, isFolder: false, revision } : { name: folder, isFolder: true };
 }

@@ -1,12 +1,12 @@
 /** Gives commands that talk to etcd without a plan, such as `snapshot save`, access to a saved cluster's members. */
 import { quoteAll } from '../base/quote.ts';
-import { requireMemberAccess } from '../engine/verify/run.ts';
 import { listMembers } from '../etcd/members.ts';
 import { getQuota } from '../etcd/quota.ts';
 import type { CommandIo } from '../frontends/io.ts';
 import { askWithQuorum, type ClusterTarget } from '../health/wait.ts';
 import type { Profile } from '../profile/schema.ts';
 import { ClusterState } from '../state/cluster.ts';
+import { requireMemberAccess } from '../state/member-access.ts';
 import { SshTunnels } from './ssh-tunnels.ts';
 
 export interface NamedTarget extends ClusterTarget {

@@ -16,9 +16,7 @@ import type { TlsCredentials } from '../../pki/types.ts';
 import { isRenewal } from '../../plan/allowed.ts';
 import { dialsFromOwnAddress } from '../../plan/peer-sources.ts';
 import { describeDrop, listDropSteps } from '../../plan/revision-drop.ts';
-import type { Profile } from '../../profile/schema.ts';
-import type { ClusterState } from '../../state/cluster.ts';
-import { readMemberAccess } from '../../state/cluster.ts';
+import { requireMemberAccess } from '../../state/member-access.ts';
 import type { ConvergeOptions } from '../options.ts';
 import { findDropInRun } from '../revision-drop.ts';
 import { verifyBoot } from './boot.ts';
@@ -151,19 +149,4 @@ async function chooseLength({ operation, state }: ConvergeOptions): Promise<Summ
   if (operation.headline !== undefined) return 'brief';
   // The checks are listed once, after the setup.
   return (await state.read()).bootstrappedAt === undefined ? 'full' : 'routine';
-}
-
-/**
- * @returns `plain`: the members may serve without TLS, as in an adopted cluster before its first replay
- * @throws WizardError `state` where no client bundle is on this machine
- */
-export async function requireMemberAccess(
-  profile: Profile,
-  state: ClusterState,
-): Promise<{ credentials: TlsCredentials; plain: boolean }> {
-  const access = await readMemberAccess(profile, state);
-  if (access !== undefined) return access;
-  throw new WizardError('state', t`This computer has no client certificate for ${profile.name}.`, {
-    next: [t`Run the replay on the computer that created the cluster, or copy its state folder to this one.`],
-  });
 }

@@ -10,7 +10,6 @@ import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
 import { observeMembers } from '../../engine/gather.ts';
 import type { ConvergeOptions } from '../../engine/options.ts';
-import { requireMemberAccess } from '../../engine/verify/run.ts';
 import {
   type EtcdMember,
   findListed,
@@ -23,6 +22,7 @@ import type { Transport } from '../../hosts/transport.ts';
 import type { ObservedCluster } from '../../plan/input.ts';
 import { listUrlHosts } from '../../plan/moves.ts';
 import type { Profile, ProfileHost } from '../../profile/schema.ts';
+import { requireMemberAccess } from '../../state/member-access.ts';
 import type { MemberChange } from './plan.ts';
 import { describeQuorum } from './plan.ts';
 

@@ -1,9 +1,9 @@
 /** Takes a snapshot of a saved cluster, with the credentials and records of this computer. */
 
 import type { ConvergeOptions } from '../../../engine/options.ts';
-import { requireMemberAccess } from '../../../engine/verify/run.ts';
 import type { Transport } from '../../../hosts/transport.ts';
 import { readMemberAccess } from '../../../state/cluster.ts';
+import { requireMemberAccess } from '../../../state/member-access.ts';
 import { getToken, isOfOtherCluster } from './own-data.ts';
 import { type SavedSnapshot, saveSnapshot } from './save.ts';
 import type { Target } from './spool.ts';
