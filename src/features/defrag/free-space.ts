@@ -145,25 +145,31 @@ class SpaceReclaimer {
         this.#changeThrough(compaction.host, (client) => this.#compact(client)),
       );
     const pendingActions = actions.filter(isDefragmentation);
+    let health: ClusterHealth | undefined;
     while (pendingActions.length > 0) {
-      const { leader } = await this.#waitForAllMembers(ELECTION_MS);
+      health ??= await this.#waitForAllMembers(ELECTION_MS);
+      const { leader } = health;
       // The leader goes last. It is looked up in each round, because leadership may move.
       const next = pendingActions.find(({ host }) => host !== leader) ?? pendingActions[0];
       if (next === undefined) break;
       pendingActions.splice(pendingActions.indexOf(next), 1);
-      await this.#defragment(next);
+      health = await this.#defragment(next, health);
     }
     const [disarm] = actions.filter(({ id }) => id === 'disarm');
     if (disarm) await performAction(disarm, this.#run, () => this.#clearAlarm(disarm));
   }
 
-  async #defragment(action: Action): Promise<void> {
+  /** @returns the latest health, with which the next member begins */
+  async #defragment(action: Action, latestHealth: ClusterHealth): Promise<ClusterHealth> {
     const { emit } = this.#run;
     const { host } = action;
+    let health = latestHealth;
     await performAction(action, this.#run, async () => {
       // Each member compacts at its own pace, so this waits until this one has finished.
-      await this.#changeThrough(host, (client) => this.#compact(client));
-      const health = await this.#waitForAllMembers(ELECTION_MS);
+      if (this.#compactRevision > 0) {
+        await this.#changeThrough(host, (client) => this.#compact(client));
+        health = await this.#waitForAllMembers(ELECTION_MS);
+      }
       const member = health.members.find(({ name }) => name === host);
       // A returned text is the reason for skipping.
       if (member === undefined || !mayReclaimEnough(health, member)) return t`too little space to reclaim`;
@@ -171,11 +177,13 @@ class SpaceReclaimer {
       if (health.leader === host) await this.#moveLeadership(member, health);
       await this.#waitForAllMembers(ELECTION_MS);
       await this.#sendDefragment(member);
-      const after = (await this.#waitForAllMembers(CATCH_UP_MS)).members.find(({ name }) => name === host);
+      health = await this.#waitForAllMembers(CATCH_UP_MS);
+      const after = health.members.find(({ name }) => name === host);
       const bytes = { before: member.sample.dbBytes ?? 0, after: after?.sample.dbBytes ?? 0 };
       emit({ type: 'defragmented', host, ...bytes });
       return undefined;
     });
+    return health;
   }
 
   /** @throws WizardError `remote` */
