@@ -19,8 +19,11 @@ import { restoreKeys } from './restore-keys.ts';
 import { runningCluster } from './running-cluster.ts';
 import { slips } from './slips.ts';
 import { ctrlC } from './width/ctrl-c.ts';
+import { keyBrowser } from './width/key-browser.ts';
 import { openScreens } from './width/open-screens.ts';
 import { readers } from './width/readers.ts';
+import { renewal } from './width/renewal.ts';
+import { upkeep } from './width/upkeep.ts';
 import { withoutProfile } from './without-profile.ts';
 
 type Section = 'speed' | 'pi' | 'width';
@@ -52,6 +55,9 @@ const PARTS: Record<string, Part> = {
   },
   readers: { section: 'width', measure: readers },
   'ctrl-c': { section: 'width', measure: ctrlC },
+  upkeep: { section: 'width', needsLab: true, measure: () => upkeep(30) },
+  renewal: { section: 'width', needsLab: true, measure: () => renewal(3) },
+  'key-browser': { section: 'width', needsLab: true, measure: () => keyBrowser(5, 100_000) },
   clients: { measure: clients },
   slips: { measure: slips },
   heap: { section: 'width', needsLab: true, measure: openScreens },

@@ -1,0 +1,112 @@
+/** `upgrade` from 3.5 to 3.6, `member add` and `defrag`. An upgrade cannot be undone, so the baselines get a cluster of their own. */
+import { sleep } from '../../test/setup/process.ts';
+import { release } from '../../test/setup/release.ts';
+import { type Row, type Run, ratioRow, timeRow } from '../report.ts';
+import { applySettings } from './apply-settings.ts';
+import { timeInDashboard } from './dashboard.ts';
+import { type FilledCluster, withFilledCluster } from './filled-cluster.ts';
+import { featureRows } from './rows.ts';
+import { runByHand } from './upkeep-by-hand.ts';
+
+const CLUSTER = { spareHosts: 1, etcd: '3.5-latest' } as const;
+/** etcd accepts a new member only once the others have been connected for five seconds. */
+const CONNECTED_MS = 6000;
+
+/** The prefix of 11 of the 20 folders. */
+const HALF = '/data/1';
+
+/** Returns when the members report more than half of their database as unused. */
+async function deleteKeys({ exec, etcdctl }: FilledCluster, prefix: string): Promise<void> {
+  const run = (...args: string[]) => exec([...etcdctl, '--command-timeout=120s', ...args]);
+  const { header } = JSON.parse((await run('del', '--prefix', prefix, '-w', 'json')).stdout);
+  await run('compact', '--physical', String(header.revision));
+  // The followers compact at their own pace, and count the free pages only after later commits.
+  for (let tries = 0; tries < 300; tries++) {
+    await run('put', 'commit', '');
+    const members: { Status: { dbSize: number; dbSizeInUse: number } }[] = JSON.parse(
+      (await run('endpoint', 'status', '--cluster', '-w', 'json')).stdout,
+    );
+    if (members.every(({ Status }) => Status.dbSizeInUse < Status.dbSize / 2)) return;
+    await sleep(200);
+  }
+  throw new Error('the deleted keys freed too little space');
+}
+
+async function measureWizard(cluster: FilledCluster, megabytes: number) {
+  const { lab, measure, fillTo } = cluster;
+  await fillTo(megabytes);
+  const upgrade = await measure('upgrade', 'homelab', '--to', (await release('3.6')).version);
+  await sleep(CONNECTED_MS);
+  const add = await measure('member', 'add', 'homelab', 'pi4', '--address', lab.host(3).address);
+  // The wizard leaves less than 100 MB unreclaimed, unless the database is near its quota.
+  if (megabytes < 200) await applySettings(cluster, ['etcd', 'extraArgs', 'quota-backend-bytes'], megabytes * 1.2e6);
+  await deleteKeys(cluster, HALF);
+  const defrag = await measure('defrag', 'homelab');
+  if (!defrag.stdout.includes('Reclaimed')) throw new Error(`nothing was defragmented:\n${defrag.stdout}`);
+  return { upgrade, add, defrag };
+}
+
+async function measureApp(cluster: FilledCluster, megabytes: number): Promise<Run> {
+  await deleteKeys(cluster, '/data/');
+  await cluster.fillTo(megabytes);
+  await deleteKeys(cluster, HALF);
+  return timeInDashboard(cluster, [
+    ['D', 'to apply'],
+    ['y', 'Reclaimed'],
+  ]);
+}
+
+async function measureByHand(cluster: FilledCluster, megabytes: number) {
+  const { lab, env, exec, etcdctl, fillTo } = cluster;
+  const { version, name } = await release('3.6');
+  await fillTo(megabytes);
+  const upgradeSnapshot = await runByHand(cluster, 'snapshot-by-restart');
+  const upgrade = await runByHand(cluster, 'upgrade', `${env.ETCD_WIZARD_RELEASES}/v${version}/${name}.tar.gz`);
+  await sleep(CONNECTED_MS);
+  const add = await runByHand(cluster, 'add', lab.host(3).address);
+  const addSnapshot = await runByHand(cluster, 'snapshot-by-requests');
+  await deleteKeys(cluster, HALF);
+  const defrag = await exec([...etcdctl, '--command-timeout=120s', 'defrag', '--cluster']);
+  return { upgrade: [upgrade, upgradeSnapshot], add: [add, addSnapshot], defrag: [defrag] };
+}
+
+const sum = (runs: readonly Run[]): Run => ({ elapsedMs: runs.reduce((total, run) => total + run.elapsedMs, 0) });
+
+export async function upkeep(usualMb: number): Promise<Row[]> {
+  const measureSize = async (megabytes: number) => ({
+    size: `${megabytes} MB`,
+    ...(await withFilledCluster(CLUSTER, async (cluster) => ({
+      wizard: await measureWizard(cluster, megabytes),
+      app: megabytes === usualMb ? [await measureApp(cluster, megabytes)] : [],
+      floor: [await cluster.wizard(['--version']), await cluster.onHosts('true')],
+    }))),
+    byHand: await withFilledCluster(CLUSTER, (cluster) => measureByHand(cluster, megabytes)),
+  });
+  const [usual, tenfold] = [await measureSize(usualMb), await measureSize(10 * usualMb)];
+  const listRows = (job: keyof typeof usual.wizard, feature: string, tool: string) => {
+    const toTiming = ({ size, wizard, byHand }: typeof usual) => ({
+      size,
+      wizard: [wizard[job]],
+      plain: [sum(byHand[job])],
+    });
+    return featureRows(feature, tool, toTiming(usual), toTiming(tenfold));
+  };
+  const unsafeRow = (job: 'upgrade' | 'add') =>
+    ratioRow(
+      `… with ${usual.size}, against that script without its Raft snapshot`,
+      [usual.wizard[job]],
+      usual.byHand[job].slice(0, 1),
+    );
+  return [
+    ...listRows('upgrade', '`upgrade` from 3.5 to 3.6', 'a rolling upgrade by hand'),
+    unsafeRow('upgrade'),
+    ...listRows('add', '`member add`', 'a by-hand script'),
+    unsafeRow('add'),
+    ...listRows('defrag', '`defrag`', '`etcdctl defrag --cluster`'),
+    timeRow(`… in the app, ${usual.size}`, usual.app),
+    ratioRow('… against `etcdctl defrag --cluster`', usual.app, usual.byHand.defrag, 2),
+    timeRow(`floor: that command with ${usual.size}, the wizard’s start, and ssh logins to read the free space`, [
+      sum([...usual.byHand.defrag, ...usual.floor]),
+    ]),
+  ];
+}
