@@ -12,21 +12,32 @@ const CLUSTER = { spareHosts: 1, etcd: '3.5-latest' } as const;
 /** etcd accepts a new member only once the others have been connected for five seconds. */
 const CONNECTED_MS = 6000;
 
+const QUOTA = ['etcd', 'extraArgs', 'quota-backend-bytes'];
+
+async function readSizes({ exec, etcdctl }: FilledCluster): Promise<{ dbSize: number; dbSizeInUse: number }[]> {
+  const { stdout } = await exec([...etcdctl, 'endpoint', 'status', '--cluster', '-w', 'json']);
+  return JSON.parse(stdout).map(({ Status }: { Status: unknown }) => Status);
+}
+
+/** The wizard leaves less than 100 MB unreclaimed, unless the database has reached 80 % of its quota. */
+async function tightenQuota(cluster: FilledCluster): Promise<void> {
+  const smallest = Math.min(...(await readSizes(cluster)).map(({ dbSize }) => dbSize));
+  if (smallest < 200e6) await applySettings(cluster, QUOTA, Math.floor(smallest * 1.24));
+}
+
 /** The prefix of 11 of the 20 folders. */
 const HALF = '/data/1';
 
 /** Returns when the members report more than half of their database as unused. */
-async function deleteKeys({ exec, etcdctl }: FilledCluster, prefix: string): Promise<void> {
+async function deleteKeys(cluster: FilledCluster, prefix: string): Promise<void> {
+  const { exec, etcdctl } = cluster;
   const run = (...args: string[]) => exec([...etcdctl, '--command-timeout=120s', ...args]);
   const { header } = JSON.parse((await run('del', '--prefix', prefix, '-w', 'json')).stdout);
   await run('compact', '--physical', String(header.revision));
   // The followers compact at their own pace, and count the free pages only after later commits.
   for (let tries = 0; tries < 300; tries++) {
     await run('put', 'commit', '');
-    const members: { Status: { dbSize: number; dbSizeInUse: number } }[] = JSON.parse(
-      (await run('endpoint', 'status', '--cluster', '-w', 'json')).stdout,
-    );
-    if (members.every(({ Status }) => Status.dbSizeInUse < Status.dbSize / 2)) return;
+    if ((await readSizes(cluster)).every(({ dbSize, dbSizeInUse }) => dbSizeInUse < dbSize / 2)) return;
     await sleep(200);
   }
   throw new Error('the deleted keys freed too little space');
@@ -38,8 +49,7 @@ async function measureWizard(cluster: FilledCluster, megabytes: number) {
   const upgrade = await measure('upgrade', 'homelab', '--to', (await release('3.6')).version);
   await sleep(CONNECTED_MS);
   const add = await measure('member', 'add', 'homelab', 'pi4', '--address', lab.host(3).address);
-  // The wizard leaves less than 100 MB unreclaimed, unless the database is near its quota.
-  if (megabytes < 200) await applySettings(cluster, ['etcd', 'extraArgs', 'quota-backend-bytes'], megabytes * 1.2e6);
+  await tightenQuota(cluster);
   await deleteKeys(cluster, HALF);
   const defrag = await measure('defrag', 'homelab');
   if (!defrag.stdout.includes('Reclaimed')) throw new Error(`nothing was defragmented:\n${defrag.stdout}`);
@@ -47,8 +57,10 @@ async function measureWizard(cluster: FilledCluster, megabytes: number) {
 }
 
 async function measureApp(cluster: FilledCluster, megabytes: number): Promise<Run> {
+  await applySettings(cluster, QUOTA, 2 ** 31);
   await deleteKeys(cluster, '/data/');
   await cluster.fillTo(megabytes);
+  await tightenQuota(cluster);
   await deleteKeys(cluster, HALF);
   return timeInDashboard(cluster, [
     ['D', 'to apply'],
