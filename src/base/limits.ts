@@ -17,6 +17,7 @@ export const MAX_BYTES = {
   clientConfig: 512 * KIB,
   /** Logs are streamed, so this only ends an endless one. */
   log: 4096 * MIB,
+  logLine: 64 * MIB,
   pack: 64 * MIB,
   /** The journal only grows, so this is the longest string that V8 can hold. */
   state: 512 * MIB,
@@ -37,9 +38,35 @@ export const MAX_COUNT = {
   /** So that a few lines cannot fill the memory ("billion laughs"). */
   yamlAliases: 100,
   yamlLevels: 500,
+  /** The parser takes over a kilobyte of memory for each. */
+  yamlValues: 50_000,
   hostListLines: 10_000,
+  hostListLevels: 50,
+  hostCharacters: 512,
+  logLines: 8000,
+  /** The relevant part of a line comes first. */
+  logLineCharacters: 8192,
+  inventoryHosts: 1000,
+  sshAliases: 200,
+  /** As in ssh. */
+  sshIncludeLevels: 16,
   pemBlocks: 1000,
   clientEndpoints: 64,
   pastedCharacters: 8_000_000,
   archiveEntries: 10_000,
+};
+
+/** For a client's configuration. Deeper nesting is refused; the rest of a longer list is reported as unchecked. */
+export const MAX_READ = {
+  connections: 500,
+  containers: 100,
+  files: 60,
+  includes: 200,
+  blockLevels: 20,
+  blockSettings: 200,
+  yamlSettings: 2000,
+  shellLevels: 30,
+  shellVariables: 200,
+  shellWords: 1000,
+  sourcedFiles: 20,
 };

@@ -22,16 +22,25 @@ export function hasMoreValues(text: string, limit: number): boolean {
  * Call this before `parseDocument`. That function recurses, and V8 aborts the process if it compiles a regular
  * expression on a nearly full stack. The low-level `Parser` recurses only to close levels, so it is stopped before.
  */
-export function isNestedTooDeeply(text: string): boolean {
+export function isNestedTooDeeply(text: string, levels = MAX_COUNT.yamlLevels): boolean {
   // Each level needs at least one character.
-  if (text.length <= MAX_COUNT.yamlLevels) return false;
+  if (text.length <= levels) return false;
   const parser = new Parser();
   for (const token of new Lexer().lex(text)) {
     Array.from(parser.next(token));
     // Besides the open levels, the stack holds the document and the innermost value.
-    if (parser.stack.length > MAX_COUNT.yamlLevels + 2) return true;
+    if (parser.stack.length > levels + 2) return true;
   }
   return false;
+}
+
+/** @returns why the YAML must not be parsed, or undefined if it may */
+export function findExceededLimit(text: string, levels = MAX_COUNT.yamlLevels): string | undefined {
+  const tooDeep = t`It is nested too deeply: the limit is ${levels} levels.`;
+  if (!hasMoreValues(text, MAX_COUNT.yamlValues)) return isNestedTooDeeply(text, levels) ? tooDeep : undefined;
+  // The depth check also takes memory for each value, so it gets only the start.
+  const isStartTooDeep = isNestedTooDeeply(text.slice(0, MAX_COUNT.yamlValues), levels);
+  return isStartTooDeep ? tooDeep : t`It has more than ${MAX_COUNT.yamlValues} keys and values.`;
 }
 
 export const TOO_MANY_ALIASES = t`The aliases (*name) expand too much: the limit is ${MAX_COUNT.yamlAliases} repetitions. Write out the repeated parts.`;

@@ -6,6 +6,7 @@ import { createGunzip } from 'node:zlib';
 import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js';
 import { parseInterruptibly } from '../base/interruption.ts';
 import { t } from '../base/language.ts';
+import { MAX_COUNT } from '../base/limits.ts';
 import { CATALOGUE } from './catalogue.ts';
 import { findExpected, findProse } from './context/prose.ts';
 import { readUserContext } from './context/read.ts';
@@ -108,7 +109,10 @@ function diagnoseLines(collector: LogCollector, { now = 0 }: LogOrigin): { evide
     dials: listFailedEndpoints({ members, printed }),
     lookups: [],
     lines: actualLines,
-    gaps: skipped === 0 ? [] : [{ what: t`${skipped} more distinct lines were not checked` }],
+    gaps: [
+      skipped > 0 && t`${skipped} more distinct lines were not checked`,
+      collector.hasCutLines && t`only the first ${MAX_COUNT.logLineCharacters} characters of a line were checked`,
+    ].flatMap((what) => (what ? { what } : [])),
   };
   const currentEvidence = { ...evidence, lines: [...dropRecovered(actualLines, collector.getRows)] };
   const diagnosis = diagnose(currentEvidence, CATALOGUE);

@@ -7,16 +7,13 @@ import { readdirSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
-import { MAX_BYTES } from '../base/limits.ts';
+import { MAX_BYTES, MAX_COUNT } from '../base/limits.ts';
 import { hasFailure, readRegularFileSync } from '../base/regular-file.ts';
 import { splitLines } from '../base/system.ts';
 import { matchesPatterns, matchesWildcard } from './known-hosts.ts';
 
 /** A keyword in lower case, and its value as written: `~` and %-tokens are expanded later. */
 export type ConfigLine = readonly [keyword: string, value: string];
-
-/** OpenSSH's limit of nested Includes. */
-const MAX_DEPTH = 16;
 
 interface ReadContext {
   home: string;
@@ -79,7 +76,11 @@ function readConfigFile(file: string, context: ReadContext, depth = 0): ConfigLi
     }
     if (keyword === '' || !applies) return [];
     if (keyword !== 'include') return [[keyword, words.join(' ')]];
-    const files = depth < MAX_DEPTH ? words.flatMap((pattern) => expandInclude(pattern, context)) : [];
+    if (depth >= MAX_COUNT.sshIncludeLevels)
+      throw new WizardError('bad-input', t`Cannot read ${file}.`, {
+        why: t`Its Include lines are nested too deeply: the limit is ${MAX_COUNT.sshIncludeLevels} levels.`,
+      });
+    const files = words.flatMap((pattern) => expandInclude(pattern, context));
     return files.flatMap((each) => readConfigFile(each, context, depth + 1));
   });
 }

@@ -1,10 +1,12 @@
 /** Input beyond a limit is refused with its name and the limit. */
 
-import { truncateSync, writeFileSync } from 'node:fs';
+import { mkdirSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
-import { MAX_BYTES } from '../../src/base/limits.ts';
+import { expect, it, onTestFinished } from 'vitest';
+import { MAX_BYTES, MAX_COUNT } from '../../src/base/limits.ts';
+import { explainText } from '../../src/doctor/explain-text.ts';
 import { readLocalFile } from '../../src/doctor/gather/client.ts';
+import { listHostAliases } from '../../src/hosts/ssh-config-file.ts';
 import { readSecretFile } from '../../src/state/secret-file.ts';
 import { Home } from '../support/home.ts';
 
@@ -21,6 +23,7 @@ it.each([
   [['plan', huge], '1 MiB'],
   [['new', '--save-only', '--answers', huge], '1 MiB'],
   [['doctor', '--client', huge], '512 KiB'],
+  [['doctor', '--explain-file', '/dev/zero'], '64 MiB'],
 ])('%j is refused', async (args, limit) => {
   const { code, stderr } = await home.run(args);
   expect([code, stderr]).toEqual([65, expect.stringContaining(limit)]);
@@ -37,6 +40,19 @@ it.each([huge, '/dev/zero'])('the secret file %s is refused', async (path) => {
     code: 'bad-input',
     why: expect.stringContaining('1 MiB'),
   });
+});
+
+it('the doctor says that it has read only the start of a long line', () => {
+  const listGaps = (length: number) => explainText('x '.repeat(length / 2)).evidence.gaps;
+  expect(listGaps(MAX_COUNT.logLineCharacters)).toEqual([]);
+  expect(listGaps(MAX_COUNT.logLineCharacters + 2)).toHaveLength(1);
+});
+
+it('an SSH configuration that includes itself is refused', () => {
+  mkdirSync(join(home.path, '.ssh'), { recursive: true });
+  writeFileSync(join(home.path, '.ssh', 'config'), 'Include config\n');
+  onTestFinished(() => home.clear('.ssh'));
+  expect(() => listHostAliases(home.path)).toThrow(expect.objectContaining({ code: 'bad-input' }));
 });
 
 it('the doctor takes a huge certificate file for oversized, not for forbidden', async () => {

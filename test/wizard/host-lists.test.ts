@@ -136,6 +136,7 @@ describe('what is no list of hosts', () => {
       `all:\n  hosts: { pi1: {} }\na: &a { hosts: { pi1: {} } }\n${[...'bcdefghij'].map((name, index) => `${name}: &${name} { children: { ${[1, 2, 3, 4].map((each) => `x${each}: *${'abcdefghi'[index]}`).join(', ')} } }`).join('\n')}`,
       'expand too much',
     ],
+    ['items in items', `${'- '.repeat(120_000)}a\nb`, 'the limit is 50 levels'],
     ['too much text', 'x'.repeat(300_000), 'the limit is 256 KiB'],
   ])('refuses %s in one sentence, without its words and without a look-up', async (_label, text, message) => {
     const { problem } = await read(text);

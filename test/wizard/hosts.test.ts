@@ -59,7 +59,7 @@ describe('parseHosts', () => {
     ['224.0.0.1', '"224.0.0.1" is not the address of a single host.'],
     ['a$b=10.0.0.1', 'Invalid name: use letters, digits, "-" and ".".'],
     ['pi1\x1b[2J=10.0.0.1', 'This contains a control or invisible character.'],
-    ['x'.repeat(10_000), 'This is too long for a host.'],
+    ['x'.repeat(10_000), 'This is too long for a host: the limit is 512 characters.'],
     [`10.0.0.1 zone=${'z'.repeat(64)}`, 'A zone is a short name such as az1.'],
     ['pi@[fe80::1%eth0]:22', 'This address has a zone index; etcd needs an address that every host can reach.'],
     ['!?', 'Expected an IP address, such as 10.0.11.1 or fd00::11.'],

@@ -10,8 +10,8 @@ import pLimit from 'p-limit';
 import { cleanLine } from '../../base/clean.ts';
 import { asWizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
-import { MAX_BYTES } from '../../base/limits.ts';
-import { readUtf8, type UnreadableFileError } from '../../base/regular-file.ts';
+import { MAX_BYTES, MAX_COUNT } from '../../base/limits.ts';
+import { explainFileError, readUtf8, type UnreadableFileError } from '../../base/regular-file.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { listPlainNames, parseKnownHosts } from '../../hosts/known-hosts.ts';
 import { resolveAddresses } from '../../hosts/resolve.ts';
@@ -22,8 +22,6 @@ import { pickReachableAddress } from '../../wizard/host-lines.ts';
 import type { ImportableHost, ImportableHosts } from '../../wizard/import.ts';
 import { listNearbyHosts } from './nearby-hosts.ts';
 
-/** The limit keeps the list usable and fast: reading an alias runs ssh once. */
-const MAX_ALIASES = 200;
 const PARALLEL_ALIASES = 8;
 /** Code hosting services, which are in most known_hosts files. */
 const CODE_HOSTS = /(^|\.)(github|gitlab|bitbucket|codeberg|azure)\./i;
@@ -35,7 +33,10 @@ export async function listImportableHosts(
 ): Promise<ImportableHosts> {
   const home = environment.HOME ?? userInfo().homedir;
   const [config, known, nearby] = await Promise.all([
-    readSshConfig(home, environment),
+    readSshConfig(home, environment).catch((thrown: unknown) => ({
+      hosts: [],
+      warnings: [cleanLine(explainFileError(thrown).why)],
+    })),
     readKnownHosts([join(home, '.ssh', 'known_hosts'), paths.knownHosts]),
     listNearby(environment),
   ]);
@@ -49,9 +50,14 @@ export async function listImportableHosts(
 }
 
 async function readSshConfig(home: string, environment: NodeJS.ProcessEnv): Promise<ImportableHosts> {
-  const results = await pLimit(PARALLEL_ALIASES).map(listHostAliases(home).slice(0, MAX_ALIASES), (alias) =>
+  const aliases = listHostAliases(home);
+  const results = await pLimit(PARALLEL_ALIASES).map(aliases.slice(0, MAX_COUNT.sshAliases), (alias) =>
     readAlias(alias, environment).catch((thrown: unknown) => asWizardError(thrown).message),
   );
+  if (aliases.length > MAX_COUNT.sshAliases)
+    results.push(
+      t`Only the first ${MAX_COUNT.sshAliases} hosts of your SSH configuration are listed. Type the others.`,
+    );
   // A result is a host, a warning (a string), or undefined for a Git server.
   return {
     hosts: results.filter((each) => typeof each === 'object'),

@@ -6,6 +6,7 @@ import { addAbortSignal, Readable } from 'node:stream';
 import { legacyHookDecode } from '@exodus/bytes/encoding-lite.js';
 import { cleanLine } from '../../base/clean.ts';
 import { getErrorCode, WizardError } from '../../base/errors.ts';
+import { formatBytes } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { MAX_BYTES } from '../../base/limits.ts';
 import { quote } from '../../base/quote.ts';
@@ -89,7 +90,13 @@ function isFile(text: string): Promise<boolean> {
 
 async function* readInput(stream: Readable, signal: AbortSignal, path?: string): AsyncIterable<Buffer> {
   try {
-    yield* limitStream(addAbortSignal(signal, stream), MAX_BYTES.log);
+    let lineBytes = 0;
+    for await (const chunk of limitStream(addAbortSignal(signal, stream), MAX_BYTES.log)) {
+      lineBytes = chunk.includes('\n') ? 0 : lineBytes + chunk.length;
+      if (lineBytes > MAX_BYTES.logLine)
+        throw new Error(t`A line is too long: the limit is ${formatBytes(MAX_BYTES.logLine)}.`);
+      yield chunk;
+    }
   } catch (cause) {
     if (signal.aborted) throw new WizardError('interrupted', 'Interrupted.', { cause });
     const deniedNext = `sudo cat ${quote(path ?? '')} | etcd-wizard doctor --explain -`;

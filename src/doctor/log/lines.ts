@@ -1,4 +1,6 @@
 /** Collects distinct log lines and counts repeats: a member that rejects a peer logs it twenty times a second. */
+
+import { MAX_COUNT } from '../../base/limits.ts';
 import { HIDDEN, hideSecrets } from '../../base/secrets/hide.ts';
 import { KeyFilter } from '../../base/secrets/stream.ts';
 import type { LogLine, Program } from '../evidence.ts';
@@ -6,8 +8,6 @@ import { mapPrefixes } from './common-starts.ts';
 import { parseLine } from './read.ts';
 import { isStart, joinBrokenRows, MIN_WIDTH, type Row, rejoinRows } from './rejoin.ts';
 
-/** The most distinct lines that are kept; more add no information. */
-const MAX_LINES = 8_000;
 /** The most characters in all kept lines together. */
 const MAX_TEXT = 8_000_000;
 /** The most lines that are kept of those that differ only in words with digits. Further ones are only counted. */
@@ -38,6 +38,8 @@ export interface LogOrigin {
  * before anything is derived from them.
  */
 export class LogCollector {
+  /** A line was too long to be read to its end. */
+  hasCutLines = false;
   /** Removes private keys from the text. */
   readonly #filter = new KeyFilter();
   /** The previous row may have been wrapped within a secret. */
@@ -75,6 +77,7 @@ export class LogCollector {
 
   #add(rawRow: string): void {
     this.#rowNumber++;
+    if (rawRow.length > MAX_COUNT.logLineCharacters) this.hasCutLines = true;
     const row = this.#pasteRows === undefined ? rawRow : this.#hideInPaste(rawRow);
     if (
       this.#pasteRows !== undefined &&
@@ -90,7 +93,7 @@ export class LogCollector {
       if (this.#origin.tracksLastOccurrence) this.#latestRowByShape.set(shape, row);
       return;
     }
-    if (this.#linesByShape.size >= MAX_LINES || this.#keptCharacters >= MAX_TEXT) {
+    if (this.#linesByShape.size >= MAX_COUNT.logLines || this.#keptCharacters >= MAX_TEXT) {
       this.#skipped++;
       return;
     }

@@ -4,6 +4,7 @@
  */
 
 import { cleanLine } from '../../base/clean.ts';
+import { MAX_COUNT } from '../../base/limits.ts';
 import { hideSecrets } from '../../base/secrets/hide.ts';
 import { findAlert, formatAlert } from '../../pki/alerts.ts';
 import { anyOf } from '../any-of.ts';
@@ -16,9 +17,6 @@ import { completeError } from './truncated-error.ts';
 import { correctTypos, findPastedCase } from './typos.ts';
 import { decodeEscapes, unwrapText } from './unwrap.ts';
 
-/** Longer lines are cut off; the relevant part of a line comes first. */
-const MAX_LINE_LENGTH = 8192;
-
 /**
  * @param untrustedLine whatever is kept of it has secrets and control characters removed
  * @param origin what the caller knows about the source
@@ -28,7 +26,7 @@ export function parseLine(
   untrustedLine: string,
   origin: Pick<LogLine, 'host'> & { program?: Program } = {},
 ): LogLine | undefined {
-  const pasted = hideSecrets(decodeEscapes(untrustedLine.slice(0, MAX_LINE_LENGTH)));
+  const pasted = hideSecrets(decodeEscapes(untrustedLine.slice(0, MAX_COUNT.logLineCharacters)));
   const text = unwrapText(pasted);
   // A sentence may quote the line in Markdown.
   const raw = straightenQuotes(cleanLine(text))

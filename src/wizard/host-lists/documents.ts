@@ -5,7 +5,7 @@ import { cleanLine } from '../../base/clean.ts';
 import { t } from '../../base/language.ts';
 import { MAX_COUNT } from '../../base/limits.ts';
 import { isObject } from '../../base/objects.ts';
-import { findEndlessAlias, isNestedTooDeeply, TOO_MANY_ALIASES } from '../../base/yaml-limits.ts';
+import { findEndlessAlias, findExceededLimit, TOO_MANY_ALIASES } from '../../base/yaml-limits.ts';
 import { keepNumberTexts } from '../../base/yaml-numbers.ts';
 import { isObservedTitle } from './evidence.ts';
 import { findRole } from './groups.ts';
@@ -13,14 +13,14 @@ import { Inventory } from './inventory.ts';
 import { readLines } from './lines.ts';
 import { expandRange } from './ranges.ts';
 import { flatten, toEntries } from './records.ts';
-import { NESTED_TOO_DEEPLY } from './text.ts';
 import { findField, isPlaceTitle } from './titles.ts';
 import { readTree } from './tree.ts';
 import type { HostList, ListReader, ListResult } from './types.ts';
 import { findAddresses, isAddressLike, trimAddress } from './words.ts';
 
 export const readDocument: ListReader = (text) => {
-  if (isNestedTooDeeply(text)) return { problem: NESTED_TOO_DEEPLY };
+  const excess = findExceededLimit(text, MAX_COUNT.hostListLevels);
+  if (excess !== undefined) return { problem: t`This host list cannot be read. ${excess}` };
   try {
     const documents = parseAllDocuments(text, {
       logLevel: 'silent',
@@ -43,8 +43,7 @@ export const readDocument: ListReader = (text) => {
     // The document with the most hosts wins, because others in the same file may mention an address too.
     return lists.sort((a, b) => b.entries.length - a.entries.length)[0];
   } catch (error) {
-    // The parser throws a ReferenceError for too many aliases. After any other error, the text is not a
-    // document.
+    // The parser throws a ReferenceError for too many aliases. After any other error, the text is not a document.
     if (error instanceof ReferenceError) return { problem: TOO_MANY_ALIASES };
   }
   return undefined;
@@ -52,7 +51,7 @@ export const readDocument: ListReader = (text) => {
 
 /** The first line that the parser cannot read. */
 export function explainSyntaxError(text: string): string | undefined {
-  if (isNestedTooDeeply(text)) return undefined;
+  if (findExceededLimit(text, MAX_COUNT.hostListLevels) !== undefined) return undefined;
   const [error] = parseAllDocuments(text, { logLevel: 'silent', uniqueKeys: false, prettyErrors: false }).flatMap(
     ({ errors }) => errors,
   );

@@ -1,5 +1,7 @@
 /** Reads an Ansible inventory in INI form. documents.ts uses the same `Inventory` class for the YAML form. */
 
+import { t } from '../../base/language.ts';
+import { MAX_COUNT } from '../../base/limits.ts';
 import { splitShellWords } from '../../base/shell-words.ts';
 import { findRole } from './groups.ts';
 import { describeOtherLines } from './notes.ts';
@@ -7,12 +9,6 @@ import { expandRange } from './ranges.ts';
 import { type HostRecord, toEntries } from './records.ts';
 import { normalizeTitle } from './titles.ts';
 import type { HostList, ListReader } from './types.ts';
-
-/**
- * Limits the hosts of one inventory, because ranges let a short file stand for a million. Likely members are kept
- * first.
- */
-const MAX_LISTED = 1000;
 
 interface Group {
   /** The hosts' names in the inventory, even if a variable gives a host another member name. */
@@ -53,14 +49,17 @@ export class Inventory {
         ['etcd', 'control-plane', 'server'].includes(roles.get(group) ?? ''),
       );
     const names =
-      all.length > MAX_LISTED ? [...new Set([...all.filter(isLikelyMember), ...all])].slice(0, MAX_LISTED) : all;
+      all.length > MAX_COUNT.inventoryHosts
+        ? [...new Set([...all.filter(isLikelyMember), ...all])].slice(0, MAX_COUNT.inventoryHosts)
+        : all;
     const records = names.map((name) => ({
       record: { ...this.#inheritVariables(name, parents), inventoryhostname: name },
       line: this.#hosts.get(name)?.line,
       groups: this.#listGroups(name, parents).filter((group) => !['all', 'ungrouped', '_meta'].includes(group)),
       runsAnsible: this.#hosts.get(name)?.variables.ansibleconnection === 'local',
     }));
-    return { entries: toEntries(records), scope: 'inventory' };
+    const note = t`Only ${names.length} of the ${all.length} hosts were read, likely members first.`;
+    return { entries: toEntries(records), scope: 'inventory', ...(names.length < all.length && { note }) };
   }
 
   /** By the name of a host or group, the groups that contain it. */

@@ -6,6 +6,7 @@
 import { isIP } from 'node:net';
 import { isHostile } from '../../base/clean.ts';
 import { t } from '../../base/language.ts';
+import { MAX_COUNT } from '../../base/limits.ts';
 import { isDnsName, MEMBER_NAME } from '../../profile/names.ts';
 import { HOSTILE, isZone, NAME_EXPECTED, parseLogin, ZONE_EXPECTED } from '../hosts.ts';
 import { getNetwork } from './addresses.ts';
@@ -26,9 +27,6 @@ import {
 } from './words.ts';
 
 type Parsed = ListEntry['host'];
-
-/** The longest line that can be a host. One with name, login and DNS names at the profile's limits has about 400. */
-const MAX_LENGTH = 512;
 
 /** Matches `pi@10.0.11,3`, where the comma is a mistyped dot and must not split the line into two hosts. */
 const HAS_MISTYPED_DOT = /^([\w.-]+[=@]){0,2}\d{1,3}([.,]\d{1,3}){3}\s*$/;
@@ -52,13 +50,13 @@ export function readLines(text: string): ListResult {
   for (const [index, raw] of text.split('\n').entries()) {
     if (COMMENT_HEADING.test(raw) || HEADING.test(raw)) headingRoles = listRoles(raw);
     // Roles may follow the address, as in `10.0.11.1 # etcd`.
-    const comment = /\d.*\s#(.*)/.exec(raw.slice(0, MAX_LENGTH))?.[1] ?? '';
+    const comment = /\d.*\s#(.*)/.exec(raw.slice(0, MAX_COUNT.hostCharacters))?.[1] ?? '';
     const groups = [...listRoles(comment), ...headingRoles];
     // `# retired` or `(spare)`
     const remark = /\s[#(].*/.exec(raw)?.[0] ?? '';
     const isOffline = OUT_OF_USE.test(remark);
     for (const part of splitLine(raw))
-      for (const each of splitHosts(part).flatMap(expandLine)) {
+      for (const each of part.length > MAX_COUNT.hostCharacters ? [part] : splitHosts(part).flatMap(expandLine)) {
         const entry = {
           typedText: each,
           lineNumber: index + 1,
@@ -180,7 +178,6 @@ function splitSentence(part: string): string[] {
 
 /** Addresses and logins with only spaces between them are separate hosts. */
 function splitHosts(line: string): string[] {
-  if (line.length > MAX_LENGTH) return [line];
   const words = line.split(/\s+/);
   const isHost = (word: string) => {
     const target = parseTarget(word.slice(word.indexOf('=') + 1));
@@ -195,7 +192,8 @@ const parseTarget = (word: string): string => {
 };
 
 function parseLine(line: string): Parsed {
-  if (line.length > MAX_LENGTH) return { problem: t`This is too long for a host.` };
+  if (line.length > MAX_COUNT.hostCharacters)
+    return { problem: t`This is too long for a host: the limit is ${MAX_COUNT.hostCharacters} characters.` };
   if (isHostile(line.replace(/\t/g, ' '))) return { problem: HOSTILE };
   const plain = line
     // `pi1: 10.0.11.1` is a host, `password: …` is none.

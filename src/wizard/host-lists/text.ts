@@ -52,13 +52,16 @@ function extractMembers(text: string): string {
 }
 
 export const TOO_LONG = t`This host list is too long: the limit is ${formatBytes(MAX_BYTES.hostList)}.`;
-export const NESTED_TOO_DEEPLY = t`This host list is nested too deeply: the limit is ${MAX_COUNT.yamlLevels} levels.`;
+const NESTED_TOO_DEEPLY = t`This host list is nested too deeply: the limit is ${MAX_COUNT.hostListLevels} levels.`;
+/** Brackets or list items that open one level too many. A row of dashes alone is a separator. */
+const DEEP_NESTING = new RegExp(
+  `(?:[[{]\\s?){${MAX_COUNT.hostListLevels + 1}}|(?:- ){${MAX_COUNT.hostListLevels + 1}}[^\\s-]`,
+);
 
 /** @returns a problem if it is too long or too deep for a list of hosts */
 export function normalizeText(text: string): string | { problem: string } {
   if (text.length > MAX_BYTES.hostList) return { problem: TOO_LONG };
-  // The YAML parser takes seconds for brackets that nothing closes.
-  if (/(?:[[{]\s?){50}/.test(text)) return { problem: NESTED_TOO_DEEPLY };
+  if (DEEP_NESTING.test(text)) return { problem: NESTED_TOO_DEEPLY };
   const normal = REPLACEMENTS.reduce((before, [from, to]) => before.replace(from, to), text);
   let lines = 1;
   // Counts the lines. A line break at the very end does not start another one.

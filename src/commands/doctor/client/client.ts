@@ -237,6 +237,7 @@ async function testSettings(
   const readOptions = { fileName: file, environment, shell };
   const { configs, problem, texts } = await readClient(host, text, readOptions);
   const input = cleanLine(problem?.file ?? file ?? t`the input`);
+  if (problem?.line === 0) throw new WizardError('bad-input', t`Cannot read ${input}.`, { why: problem.message });
   if (problem !== undefined)
     throw new WizardError('bad-input', t`Line ${problem.line} of ${input} is not usable.`, { why: problem.message });
   if (hasTooManyEndpoints(configs))

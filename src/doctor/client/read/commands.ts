@@ -4,6 +4,7 @@ import { t } from '../../../base/language.ts';
 import { quote, quoteUnitWord } from '../../../base/quote.ts';
 import { usesContainer } from './container-commands.ts';
 import { listContainers } from './containers.ts';
+import { takeFirst } from './exceeded.ts';
 import { readCommands } from './manifests.ts';
 import { noteDoubt } from './notes.ts';
 import type { ShellCommand } from './shell-command.ts';
@@ -13,7 +14,6 @@ import {
   type Format,
   getLead,
   getLineSpan,
-  MAX_CONNECTIONS,
   parseOnce,
   type Section,
   type SettingPair,
@@ -154,7 +154,9 @@ export const commandLines =
     const commands = readCommands(source).commands.filter(({ words }) =>
       words.some(({ text }) => program.word.test(text)),
     );
-    const sections = commands.slice(0, MAX_CONNECTIONS).flatMap((command) => toSection(source, command, program) ?? []);
+    const sections = takeFirst(source, commands, 'connections').flatMap(
+      (command) => toSection(source, command, program) ?? [],
+    );
     // Flags in a variable are found where it is set, and again where it is used.
     const numbers = new Map<Section['container'], number>(
       listContainers(source).map(({ container }, index) => [container, index]),

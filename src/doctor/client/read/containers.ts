@@ -14,6 +14,7 @@ import {
   listRecordMounts,
   shareNetwork,
 } from './engine.ts';
+import { takeFirst } from './exceeded.ts';
 import { getFolder, joinPath, openFiles } from './files.ts';
 import { noteGap, noteRefusal } from './notes.ts';
 import { readAssignments } from './shell-syntax.ts';
@@ -275,14 +276,15 @@ function readService(source: Source, root: YamlNode, node: YamlNode): ManifestCo
   };
 }
 
-/** The most items that are read of each list: containers, init containers and services. */
-const MAX_CONTAINERS = 100;
-
 export const listContainers = parseOnce((source): ManifestContainer[] => {
   if (!/\b(?:containers|services)"?:/.test(source.text)) return [];
   const { nodes, roots } = readYaml(source);
   const list = (parents: YamlNode[], key: string) =>
-    parents.flatMap((parent) => listItems(parent, key).map((node) => ({ parent, node }))).slice(0, MAX_CONTAINERS);
+    takeFirst(
+      source,
+      parents.flatMap((parent) => listItems(parent, key).map((node) => ({ parent, node }))),
+      'containers',
+    );
   const isServiceSetting = ({ key }: YamlNode) => /^(?:image|build|extends|environment|env_file|command)$/.test(key);
   return [
     ...[...list(nodes, 'containers'), ...list(nodes, 'initContainers')].map(({ parent, node }) =>

@@ -1,4 +1,6 @@
 /** Parses configuration files that consist of directives and blocks: nginx.conf, haproxy.cfg and the Corefile. */
+
+import { MAX_READ } from '../../../base/limits.ts';
 import { openFiles } from './files.ts';
 import { MAX_NOTES } from './notes.ts';
 import {
@@ -27,12 +29,9 @@ export interface ConfigDirective extends Field {
 /** A comment, a string in either quotes, a word (which may contain `${VAR}` or `{$VAR}`), or a separator. */
 const TOKEN =
   /#.*|"(?:[^"\\\n]|\\.){0,4096}"|'[^'\n]{0,4096}'|(?:\$\{\w+\}|\{[$%]\w+%?\}|\\.|[^\s;{}]){1,4096}|[\n;{}]/g;
-/** Unbalanced braces in log lines must not make the chain of parents long. */
-const MAX_DEPTH = 20;
 
 export const writeWord = (text: string): string => (isPlainWord(text) ? text : JSON.stringify(text));
 
-const MAX_INCLUDES = 200;
 /** nginx's own files, which have no settings for a connection. */
 const STOCK_FILE = /mime\.types$|(?:cgi|wsgi)_params$|\/modules/;
 
@@ -87,7 +86,8 @@ class DirectiveParser {
     const blocks = this.#blocks;
     const last = (blocks.at(-1) ?? this.#root).children.at(-1);
     if (token === ';' && last !== undefined) last.hasSemicolon = true;
-    if (token === '{' && last !== undefined && blocks.length < MAX_DEPTH) {
+    if (token === '{' && blocks.length > MAX_READ.blockLevels) this.#source.exceeded.add('blockLevels');
+    else if (token === '{' && last !== undefined) {
       last.open = start;
       blocks.push(last);
     }
@@ -97,7 +97,10 @@ class DirectiveParser {
   }
 
   #include(directive: ConfigDirective, includers: Source[]): void {
-    if (this.#includeCount++ >= MAX_INCLUDES) return;
+    if (this.#includeCount++ >= MAX_READ.includes) {
+      this.#source.exceeded.add('includes');
+      return;
+    }
     const [path = ''] = getArguments(directive);
     // A Corefile can also import a snippet, which it defines as "(name) { … }".
     const snippet = this.#topLevel.get(`(${path})`);

@@ -4,6 +4,7 @@
 
 import { t } from '../../../base/language.ts';
 import { type ConfigDirective, getArguments, readDirectives, writeWord } from './directives.ts';
+import { takeFirst, takeLast } from './exceeded.ts';
 import { describeUnknownUsers, noteGap } from './notes.ts';
 import { describePassThrough, toSchemeField } from './proxy-fields.ts';
 import { type Field, type Format, findField, findText, type Rules, type Section, type SettingPair } from './source.ts';
@@ -12,9 +13,6 @@ import { type Field, type Format, findField, findText, type Rules, type Section,
 const HAPROXY_SECTION = /^(?:global|defaults|frontend|backend|listen|resolvers|peers|userlist|ring|mailers)$/;
 /** HOST:PORT, a bare IPv4 address, or an environment variable such as $ETCD_1. */
 const SERVER_ADDRESS = /^[^=]+:\d+$|^[\d.]+$|^\$/;
-/** These limits bound the work on a huge file, since every server repeats what it inherits. */
-const MAX_DEFAULTS_LINES = 200;
-const MAX_INHERITED = 50;
 
 /**
  * The options of a `server` or `default-server` line as fields.
@@ -143,13 +141,17 @@ export const haproxyConfig: Format = (source) => {
   );
   let defaults: ConfigDirective[] = [];
   return proxies.flatMap(({ head, lines: ownLines }) => {
-    if (head?.key === 'defaults') defaults = ownLines.slice(0, MAX_DEFAULTS_LINES);
+    if (head?.key === 'defaults') defaults = takeFirst(source, ownLines, 'blockSettings');
     // Only these sections have servers. Lines before the first keyword may be an excerpt of one.
     if (head !== undefined && !/^(?:backend|listen)$/.test(head.key)) return [];
     const [name] = getArguments(head);
     const lines = [...defaults, ...ownLines];
     const proxy = {
-      lines: lines.filter(({ key }) => /^(?:mode|option|http-check)$/.test(key)).slice(-MAX_INHERITED),
+      lines: takeLast(
+        source,
+        lines.filter(({ key }) => /^(?:mode|option|http-check)$/.test(key)),
+        'blockSettings',
+      ),
       terminatesTls: bindsTls(ownLines) || backendsBehindTls.has(name),
     };
     const hasTemplate = ownLines.some(({ key }) => key === 'server-template');
@@ -165,8 +167,8 @@ export const haproxyConfig: Format = (source) => {
           ...field,
           isInherited: !field.key.endsWith('sni'),
         }));
-        inherited = [...inherited, ...options].slice(-MAX_INHERITED);
-        if (hasTemplate || defaults.includes(line)) shared = [...shared, ...options].slice(-MAX_INHERITED);
+        inherited = takeLast(source, [...inherited, ...options], 'blockSettings');
+        if (hasTemplate || defaults.includes(line)) shared = takeLast(source, [...shared, ...options], 'blockSettings');
       }
       const section =
         line.key === 'server' ? readHaproxyServer(line, [...inherited, ...readServerOptions(line, bases)], proxy) : [];

@@ -8,6 +8,7 @@ import { uniq } from 'es-toolkit/array/uniq';
 import { groupBy } from '../../../base/group.ts';
 import { t } from '../../../base/language.ts';
 import { MAX_BYTES } from '../../../base/limits.ts';
+import { findExceededLimit } from '../../../base/yaml-limits.ts';
 import type { Edit } from '../../edit.ts';
 import { addCorrectedCommands } from '../apply-edits.ts';
 import type { ClientChange, ClientConfig, ClientProgram, ReadSettings } from '../types.ts';
@@ -16,9 +17,11 @@ import { CLIENTS, describeOtherClient } from './clients.ts';
 import { type Candidate, readConnection } from './connection.ts';
 import { listContainers } from './containers.ts';
 import { join, listNewMounts, planChange, planMounts } from './edit.ts';
+import { describeExceeded } from './exceeded.ts';
 import { listLaunchedFiles, listSections, placeInContainer } from './launch.ts';
 import { noteDoubt, reportNotes } from './notes.ts';
 import type { Client } from './row.ts';
+import { recordShellLimits } from './shell-limits.ts';
 import { createSource, findField, getOwnText, locate, type ReadOptions, type Section, type Source } from './source.ts';
 import { findCommand } from './strict/doubts.ts';
 import { describeInvalidYaml } from './strict/yaml.ts';
@@ -104,6 +107,7 @@ function explainObstacle(source: Source, { connection: { section, rules } }: Can
 }
 
 export interface ClientProblem {
+  /** 0 if the problem is the whole text's. */
   line: number;
   /** Set if the line is not in the file that the user gave. */
   file?: string;
@@ -166,9 +170,34 @@ function readFaults(source: Source, { defaultEndpoint: _, ...client }: Client): 
   return candidate.config.faults ? [addEditing(candidate.config, [candidate])] : [];
 }
 
+/** Beyond these, the readers lose track of which block a setting is in. */
+const NESTING_LIMITS = ['shellLevels', 'blockLevels'] as const;
+
+const refuseText = (message: string): Reading => ({ configs: [], problem: { line: 0, message } });
+
 /** The connections to etcd, or the reason why the text of a recognized client yields none. */
 export function readClientText(text: string, options: ReadOptions = {}): Reading {
   const source = createSource(text.length > MAX_BYTES.clientConfig ? '' : text, options);
+  const reading = readWithLaunchedFiles(source);
+  recordShellLimits(source);
+  const gaps = [...source.exceeded].map(describeExceeded);
+  const withGaps = { ...reading, configs: addGaps(reading.configs, gaps) };
+  // In a pasted log, nothing says that the text is a configuration.
+  if (source.knownClientsOnly) return withGaps;
+  const nesting = NESTING_LIMITS.find((limit) => source.exceeded.has(limit));
+  if (nesting !== undefined) return refuseText(describeExceeded(nesting));
+  if (reading.configs.length > 0) return withGaps;
+  const excess = findExceededLimit(text) ?? gaps[0];
+  return excess === undefined ? reading : refuseText(excess);
+}
+
+/** The part that was not read may belong to any connection. */
+export const addGaps = (configs: ClientConfig[], gaps: string[]): ClientConfig[] =>
+  gaps.length === 0
+    ? configs
+    : configs.map((config) => ({ ...config, unchecked: [...gaps, ...(config.unchecked ?? [])] }));
+
+function readWithLaunchedFiles(source: Source): Reading {
   // A unit or a Compose file may pass further configuration files to its programs.
   const files = source.isVerbatimFile ? listLaunchedFiles(source) : [];
   // The user's file starts at offset 0. It is one of those files if reading began at the unit or Compose file.

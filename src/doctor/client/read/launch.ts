@@ -4,11 +4,12 @@
  */
 import { listContainers } from './containers.ts';
 import { describeLaunch, findFileRecord } from './engine.ts';
+import { takeFirst } from './exceeded.ts';
 import { followMounts, getFolder, joinPath, openFiles, openYamlFolder } from './files.ts';
 import { readCommands } from './manifests.ts';
 import { indexRanges } from './range-index.ts';
 import type { Client } from './row.ts';
-import { type Launch, MAX_CONNECTIONS, parseOnce, type Section, type Source } from './source.ts';
+import { type Launch, parseOnce, type Section, type Source } from './source.ts';
 import { readUnit } from './unit.ts';
 
 const CONFIG_FILE = /^[\w./@-]*(?:\.(?:ya?ml|toml|json|hcl|ini|conf|cfg|config|sh)|Corefile)$/;
@@ -63,7 +64,7 @@ function applyLaunch(source: Source, section: Section): Section {
 /** All connections of this program, whether they go to etcd or not. */
 export function listSections(source: Source, { formats }: Client): Section[] {
   for (const format of formats) {
-    const sections = format(source).slice(0, MAX_CONNECTIONS);
+    const sections = takeFirst(source, format(source), 'connections');
     if (sections.length > 0) return sections.map((section) => applyLaunch(source, section));
   }
   return [];
@@ -84,7 +85,7 @@ export function listLaunchedFiles(source: Source): Source[] {
   const commands = readCommands(source).commands.filter(({ container }) => isUnit || container);
   const givenPath = source.fileName ?? '';
   const filesByPath = new Map<string | undefined, Source>();
-  for (const launch of [...listContainers(source), ...commands].slice(0, 200)) {
+  for (const launch of takeFirst(source, [...listContainers(source), ...commands], 'connections')) {
     const mounts = launch.container?.mounts;
     // For `--config=PATH`, only the path is kept.
     const words = 'words' in launch ? launch.words.map(({ text }) => text.replace(/^-[\w.-]+=/, '')) : [];

@@ -11,6 +11,7 @@ import {
   readDirectives,
   writeWord,
 } from './directives.ts';
+import { takeLast } from './exceeded.ts';
 import { describeUnknownUsers } from './notes.ts';
 import { describePassThrough, toSchemeField } from './proxy-fields.ts';
 import {
@@ -26,7 +27,6 @@ import {
 } from './source.ts';
 
 const MAX_UPSTREAM_SERVERS = 99;
-const MAX_SETTINGS_PER_BLOCK = 50;
 
 /** nginx ignores a port in the server name. */
 function dropPortFromName(field: Field): Field {
@@ -136,7 +136,7 @@ export const nginxConfig: Format = (source) => {
   );
   return all.flatMap((each) =>
     /^(?:proxy|grpc)_pass$/.test(each.key)
-      ? readNginxPass(source, each, upstreams, (block) => settings.get(block)?.slice(-MAX_SETTINGS_PER_BLOCK) ?? [])
+      ? readNginxPass(source, each, upstreams, (block) => takeLast(source, settings.get(block) ?? [], 'blockSettings'))
       : [],
   );
 };

@@ -2,6 +2,8 @@
  * Builds the outline of a shell script: which blocks each statement is in, and which variables it reads and writes. No
  * condition or call is evaluated. strict/doubts.ts uses it to tell whether a value is certain to reach a command.
  */
+
+import { MAX_READ } from '../../../base/limits.ts';
 import { type Source, slice, type TextRange } from './source.ts';
 
 interface Block {
@@ -30,7 +32,6 @@ export const ANY_VARIABLE = '*';
 export const ARGUMENTS = '@';
 export const KEYWORD = /^(?:if|then|elif|else|while|until|do|[!{])$/;
 
-const MAX_DEPTH = 30;
 const OPENERS = new Map<string, Block>([
   ['if', { kind: 'branch', closer: 'fi' }],
   ['case', { kind: 'branch', closer: 'esac' }],
@@ -79,6 +80,7 @@ export class Outline {
   /** The names of functions and aliases. */
   readonly defined = new Set<string>();
   readonly #source: Source;
+  isTooDeep = false;
   #blocks: Block[] = [];
   #isFunctionNext = false;
   // An earlier statement may have ended the script, so that later ones may not run.
@@ -158,7 +160,8 @@ export class Outline {
       if (isChained && block.kind !== 'loop') block.kind = 'branch';
       if (this.#isFunctionNext) block.kind = 'function';
       this.#isFunctionNext = false;
-      this.#blocks = [...this.#blocks.slice(0, MAX_DEPTH), block];
+      this.isTooDeep ||= this.#blocks.length >= MAX_READ.shellLevels;
+      this.#blocks = [...this.#blocks.slice(0, MAX_READ.shellLevels), block];
     } else if (token === innermost?.closer) this.#blocks.pop();
     // Blocks are compared by identity, so a copy starts another branch.
     else if (innermost && /^(?:else|elif|;;)$/.test(token)) this.#blocks.splice(-1, 1, { ...innermost });

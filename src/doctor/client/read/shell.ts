@@ -1,5 +1,6 @@
 /** Follows a script or a systemd unit without running it: which commands it has, and what each of them receives. */
 import { t } from '../../../base/language.ts';
+import { MAX_READ } from '../../../base/limits.ts';
 import { quote, quoteUnitWord } from '../../../base/quote.ts';
 import { splitShellWords } from '../../../base/shell-words.ts';
 import { getFolder, joinPath, openFiles } from './files.ts';
@@ -49,9 +50,7 @@ import {
 import { readEnvironmentFile, readUnit } from './unit.ts';
 
 // These limits, and the sizes in the `slice` calls below, only bound the work for a huge file.
-const MAX_VARIABLES = 200;
-const MAX_WORDS = 1000;
-const MAX_SOURCED = 20;
+const { shellVariables: MAX_VARIABLES, shellWords: MAX_WORDS, sourcedFiles: MAX_SOURCED } = MAX_READ;
 
 type Context = Pick<ShellCommand, 'nesting'> & { outerWords?: Word[]; notes?: Note[] };
 
@@ -154,7 +153,7 @@ class ShellReader {
       const spans = splitCommands(source, { start, end: value.end - quoteLength }).flat();
       this.#lists.set(
         field.key,
-        spans.slice(0, 200).flatMap((span) => this.#expand(span, quote)),
+        spans.slice(0, MAX_WORDS).flatMap((span) => this.#expand(span, quote)),
       );
     }
     for (const spans of lines.filter((each) => !isEnvironment(each))) visitLine(spans);
@@ -217,7 +216,7 @@ class ShellReader {
     const context = { outerWords, nesting: findNesting(opening, inner) };
     const words = spans.flatMap((each) => this.#visit(each, (text) => quoteWithin(opening, text), context));
     // With `NAME=$(…)`, the variable gets the command's output, and not these words.
-    if (name !== '' && !opening.includes('$')) this.#lists.set(name, words.slice(0, 200));
+    if (name !== '' && !opening.includes('$')) this.#lists.set(name, words.slice(0, MAX_WORDS));
     else this.#lists.delete(name);
   }
 

@@ -7,6 +7,7 @@
  * - A `Note` records a mistake, or something that cannot be checked. A `Splice` is a change to the text.
  */
 
+import type { MAX_READ } from '../../../base/limits.ts';
 import { memoizeWeakly } from '../../../base/memoize.ts';
 import { hideKeys } from '../../../base/secrets/keys.ts';
 import type { ContainerRecord } from '../../../hosts/discovery/container-record.ts';
@@ -58,6 +59,8 @@ export interface Source extends ReadOptions {
   launch?: Launch;
   /** The unit, script or manifest that `launch` is from. */
   launcher?: Source;
+  /** The limits that the readers have run into, in any of the files. */
+  exceeded: Set<keyof typeof MAX_READ>;
 }
 
 /** A reader's remark about one place in the text. notes.ts turns it into a fault or a gap of the report. */
@@ -235,9 +238,6 @@ export interface Section {
   doubts?: Note[];
 }
 
-/** The most connections that are read for one client. It bounds the work for a huge file. */
-export const MAX_CONNECTIONS = 500;
-
 export type Format = (source: Source) => Section[];
 
 export function createSource(raw: string, options: ReadOptions): Source {
@@ -267,6 +267,7 @@ export function createSource(raw: string, options: ReadOptions): Source {
     lineStarts,
     fileRanges,
     currentFile,
+    exceeded: new Set(),
     isVerbatimFile: fileName !== undefined && !knownClientsOnly,
   };
 }

@@ -3,13 +3,12 @@
  * fields.
  */
 
-import { type Field, type Format, MAX_CONNECTIONS, type Section, type SettingPair, type Source } from './source.ts';
+import { MAX_READ } from '../../../base/limits.ts';
+import type { Field, Format, Section, SettingPair, Source } from './source.ts';
 import type { YamlNode } from './yaml.ts';
 import { readYaml } from './yaml.ts';
 import { addYaml, overrideYaml } from './yaml-edit.ts';
 
-/** Bounds the work that aliases can cause. */
-const MAX_FIELDS = 2000;
 /** How many levels below a map's own keys are read. */
 const MAX_DEPTH = 3;
 
@@ -48,15 +47,18 @@ export const yamlMaps =
   (source) => {
     const sections: Section[] = [];
     for (const map of quickTest.test(source.text) ? readYaml(source).nodes : []) {
-      const match = map.kind === 'map' && sections.length < MAX_CONNECTIONS && matches(map, source);
+      const match = map.kind === 'map' && sections.length <= MAX_READ.connections && matches(map, source);
       if (match === false) continue;
       // Short children come first, since long ones that are not about etcd can use up the budget.
       const children = map.children.toSorted((a, b) => a.end - a.start - (b.end - b.start));
+      const budget = { left: MAX_READ.yamlSettings };
+      const fields = flatten({ ...map, children }, '', MAX_DEPTH, budget);
+      if (budget.left < 0) source.exceeded.add('yamlSettings');
       sections.push({
         start: map.start,
         style: 'key',
         isYaml: true,
-        fields: flatten({ ...map, children }, '', MAX_DEPTH, { left: MAX_FIELDS }),
+        fields,
         add: (settings) => addYaml(source, map, nest(settings)),
         override: (settings) => overrideYaml(source, map, nest(settings)),
         container: map.isInConfigMap ? { mounts: [] } : undefined,

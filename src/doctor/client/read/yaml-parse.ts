@@ -4,7 +4,7 @@
  */
 
 import { parseAllDocuments } from 'yaml';
-import { isNestedTooDeeply } from '../../../base/yaml-limits.ts';
+import { findExceededLimit } from '../../../base/yaml-limits.ts';
 import type { Source, TextRange } from './source.ts';
 
 /** The start of a line of YAML or JSON: a key, a list item or a brace. */
@@ -19,7 +19,7 @@ const SETTING_START = /^\s*(?:[a-z][\w-]*:(?:\s*[\n#[]| +["'])|- +(?:--|\w+:))/;
 const TOLERATED = 'Comments must be separated';
 
 function parseStrictly(text: string) {
-  if (isNestedTooDeeply(text)) return [];
+  if (findExceededLimit(text) !== undefined) return [];
   const documents = [...parseAllDocuments(text, { uniqueKeys: false, prettyErrors: false })];
   for (const each of documents) each.errors = each.errors.filter(({ message }) => !message.startsWith(TOLERATED));
   return documents;

@@ -3,6 +3,7 @@
  * includes the files inside a ConfigMap. yaml-parse.ts does the parsing.
  */
 import { isAlias, isMap, isScalar, isSeq, type ParsedNode, type YAMLMap } from 'yaml';
+import { takeFirst, takeLast } from './exceeded.ts';
 import { type Field, getOwnText, isPlainWord, parseOnce, type Source, type TextRange, type Value } from './source.ts';
 import { findDocuments, parse } from './yaml-parse.ts';
 
@@ -30,10 +31,6 @@ export function writeYaml(text: string): string {
   const isOtherType = /^(?:[\d.:]+|y|n|yes|no|on|off|true|false|null)$/i.test(withoutAddress);
   return isPlain && !isOtherType ? text : JSON.stringify(text);
 }
-
-/** Limits on the work for one map, because the text may be anything that the user has pasted. */
-const MAX_MERGED_MAPS = 9;
-const MAX_KEYS_PER_MERGED_MAP = 99;
 
 function findRepeated({ items }: YAMLMap.Parsed, children: YamlNode[]): YamlNode | undefined {
   const seen = new Set<string>();
@@ -66,14 +63,16 @@ function listValues(source: Source, node: ParsedNode | null, range: TextRange, c
 }
 
 /** Adds the keys that a map gets through `<<`. Its own keys win, and then those of the earlier merges. */
-function resolveMergeKeys(ownChildren: YamlNode[]): YamlNode[] {
-  const mergedChildren = ownChildren
+function resolveMergeKeys(source: Source, ownChildren: YamlNode[]): YamlNode[] {
+  const mergedMaps = ownChildren
     .filter(({ key }) => key === '<<')
-    .flatMap((node) => (node.kind === 'list' ? node.children : [node]))
-    .slice(0, MAX_MERGED_MAPS)
+    .flatMap((node) => (node.kind === 'list' ? node.children : [node]));
+  const inherited = takeFirst(source, mergedMaps, 'blockSettings')
     .reverse()
-    .flatMap(({ children }) => children.slice(0, MAX_KEYS_PER_MERGED_MAP))
-    .map((child): YamlNode => ({ ...child, isMerged: true }));
+    .flatMap(({ children }) => takeFirst(source, children, 'blockSettings'));
+  const mergedChildren = takeLast(source, inherited, 'blockSettings').map(
+    (child): YamlNode => ({ ...child, isMerged: true }),
+  );
   return [...new Map([...mergedChildren, ...ownChildren].map((child) => [child.key, child])).values()];
 }
 
@@ -98,6 +97,7 @@ function convert(source: Source, root: ParsedNode, offset: number, isInConfigMap
     if (isSeq(node)) return node.items.map((item) => visit(item as ParsedNode, '', null));
     if (!isMap(node)) return [];
     return resolveMergeKeys(
+      source,
       node.items.map(({ key, value }) => visit(value, isScalar(key) ? String(key.value) : '', key)),
     );
   };

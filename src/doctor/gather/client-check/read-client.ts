@@ -6,9 +6,11 @@
 import { basename, dirname, resolve } from 'node:path/posix';
 import { uniq } from 'es-toolkit/array/uniq';
 import { parseInterruptibly } from '../../../base/interruption.ts';
+import { MAX_READ } from '../../../base/limits.ts';
 import type { ContainerRecord } from '../../../hosts/discovery/container-record.ts';
 import type { ClientFileRole } from '../../client/evidence.ts';
-import { readClientText } from '../../client/read/index.ts';
+import { describeExceeded } from '../../client/read/exceeded.ts';
+import { addGaps, readClientText } from '../../client/read/index.ts';
 import { K3S_CONFIG } from '../../client/read/layers.ts';
 import type { FileText, ReadOptions } from '../../client/read/source.ts';
 import { UNIT_FOLDERS } from '../../client/read/unit.ts';
@@ -20,7 +22,6 @@ import { doubtLoginVariables } from './outside-variables.ts';
 
 /** The most files whose role is inspected, and the most values that are looked up. */
 const MAX_INSPECTED = 20;
-const MAX_FILES = 60;
 /** Each level takes a round: a unit names a configuration, which names a folder, whose files name others. */
 const MAX_ROUNDS = 8;
 
@@ -121,8 +122,8 @@ async function readWithFiles(host: ClientHost, givenText: string, options: Clien
       },
     };
     const result = await parseInterruptibly(text.length, () => readClientText(text, readOptions));
-    const newFiles = listNew(wanted.files, files, MAX_FILES);
-    const newFolders = listNew(wanted.folders, folders, MAX_FILES);
+    const newFiles = listNew(wanted.files, files, MAX_READ.files);
+    const newFolders = listNew(wanted.folders, folders, MAX_READ.files);
     const newRoles = listNew(wanted.roles, roles, MAX_INSPECTED);
     const newValues = listNew(wanted.values, values, MAX_INSPECTED);
     const isComplete = !wanted.containers && [newFiles, newFolders, newRoles, newValues].flat().length === 0;
@@ -131,7 +132,9 @@ async function readWithFiles(host: ClientHost, givenText: string, options: Clien
         [...files].flatMap(([path, file]) => (file.text === undefined ? [] : [[path, file.text] as const])),
       );
       const marked = result.configs.map((config) => markInstalledFiles(config, scripts, fileName));
-      const configs = await doubtLoginVariables(host, marked, fileName, shell);
+      const hasUnreadFiles = [...wanted.files].some((path) => !files.has(path));
+      const gaps = hasUnreadFiles ? [describeExceeded('files')] : [];
+      const configs = await doubtLoginVariables(host, addGaps(marked, gaps), fileName, shell);
       return { ...result, configs, texts, usesGivenFile: wanted.files.has(fileName ?? '') };
     }
     if (wanted.containers) containers = await host.listContainers();
