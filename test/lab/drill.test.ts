@@ -40,6 +40,24 @@ describe('drill', () => {
     expect(await run('plan', 'homelab')).toContain('nothing to do');
   }, 240_000);
 
+  it('restores on all hosts at once, and cleans up on each when it is interrupted', async () => {
+    const onAll = (script: string) => Promise.all(lab.hosts.map((host) => host.sh(script)));
+    const listWorkFolders = () => onAll('ls -A /var/tmp | grep wizard-check || true');
+    // A restore runs under nice, so this one holds it up.
+    const hold = 'while [ -e /usr/local/bin/nice ]; do sleep 1; done; exec /usr/bin/nice "$@"';
+    await onAll(`printf '%s\\n' '#!/bin/sh' '${hold}' >/usr/local/bin/nice; chmod 755 /usr/local/bin/nice`);
+    const drill = lab.controller.start(['drill', 'homelab', '--yes']);
+    try {
+      await waitFor('all hosts restore', async () => !(await listWorkFolders()).includes(''), 120_000);
+      drill.child.kill('SIGINT');
+      expect((await drill.done).code).toBe(130);
+    } finally {
+      await onAll('rm /usr/local/bin/nice');
+    }
+    await waitFor('the work folders are gone', async () => (await listWorkFolders()).join('') === '', 60_000);
+    expect(await onAll('pgrep -c -x etcd')).toEqual(['1\n', '1\n', '1\n']);
+  }, 240_000);
+
   it.each(['SIGINT', 'SIGKILL'] as const)(
     'has a host start its member by itself after %s',
     async (signal) => {

@@ -53,10 +53,10 @@ export const DRILL: OperationPlan = {
       // An interrupted drill may have left a member stopped.
       ...members.flatMap((view) => (isRunning(view) ? [] : [planStart(cluster, view, {})])),
       planRenewal(cluster),
-      ...members.map((view) => planRestore(view)),
+      members.flatMap((view) => planRestore(view)),
       ...members.map((view) => planPause(cluster, view)),
     ];
-    // Each step gets its own round, so that only one member is busy or down at a time.
+    // Each step gets its own round, so that only one member is down at a time. The hosts of one round work side by side.
     return {
       findings,
       resolved,

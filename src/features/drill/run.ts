@@ -1,7 +1,9 @@
 /** `drill`: tests failover, restore and renewal on a running cluster, and reports the results. */
 
+import { sortBy } from 'es-toolkit/array/sortBy';
 import { formatCount } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
+import { createQueue } from '../../base/parallel.ts';
 import { quote } from '../../base/quote.ts';
 import type { Operation } from '../../engine/options.ts';
 import { formatMoment } from '../../etcd/snapshot-file.ts';
@@ -25,6 +27,7 @@ export const buildRequest = async (
 
 function createDrill(command: string): Operation {
   const report: DrillReport = { restores: [], outages: [] };
+  const oneAtATime = createQueue();
   return {
     command,
     // The drill does not apply the profile, so it leaves any differences to a later run.
@@ -33,7 +36,7 @@ function createDrill(command: string): Operation {
     plan: DRILL,
     steps: {
       'drill-renewal': (context, action) => tryRenewal(context, action, report),
-      'drill-restore': (context, action) => tryRestore(context, action, report),
+      'drill-restore': (context, action) => tryRestore(context, action, report, oneAtATime),
       'drill-pause': (context, action) => pauseMember(context, action, report),
     },
     headline() {
@@ -57,12 +60,14 @@ const COMPARISONS = {
 };
 
 export function formatReport({ renewal, restores, outages }: DrillReport): string[] {
+  // The restores end in any order. The outages are in that of the plan.
+  const inPlanOrder = sortBy(restores, [({ host }) => outages.findIndex((outage) => outage.host === host)]);
   return [
     t`Drill results:`,
     renewal === 'by-hand'
       ? `  ${t`Certificates: not tested, because an external CA signs them.`}`
       : `  ${t`All certificates can be renewed.`}`,
-    ...restores.flatMap(({ host, revision, elapsedMs, at: savedAt, comparison }) => [
+    ...inPlanOrder.flatMap(({ host, revision, elapsedMs, at: savedAt, comparison }) => [
       `  ${
         savedAt === undefined
           ? t`${host} can restore the data: revision ${revision}, in ${formatSeconds(elapsedMs)}.`

@@ -6,7 +6,7 @@
 import { posix } from 'node:path';
 import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
-import { unlessAborted } from '../../base/parallel.ts';
+import { type Queue, unlessAborted } from '../../base/parallel.ts';
 import { CONTROLLER, getTransport } from '../../engine/apply/context.ts';
 import { findServiceManager } from '../../engine/apply/member-service.ts';
 import { runScript } from '../../engine/apply/run-script.ts';
@@ -28,7 +28,7 @@ import { listLeafSpecs } from '../../plan/leaves.ts';
 import type { ActionOf } from '../../plan/types.ts';
 import { signsAfterLogin } from '../../profile/authority.ts';
 import { getLayout } from '../../runtimes/index.ts';
-import { readHash, restoreAside } from '../snapshots/file/check.ts';
+import { type CheckPlace, findSharedFolder, readHash, restoreAside } from '../snapshots/file/check.ts';
 import { SAVE_SCRIPT } from '../snapshots/schedule/plan.ts';
 import PAUSE_MEMBER from './pause-member.sh';
 import { type Writes, writeMeanwhile } from './writing-client.ts';
@@ -97,54 +97,75 @@ export async function tryRenewal(
   report.renewal = signs === 'now' ? 'works' : 'by-hand';
 }
 
-/** Restores the host's last backup, or without one a snapshot that is streamed from the member now. */
+/**
+ * Tests the restore on one host, while the other hosts do the same.
+ *
+ * Guard: the tests do not fill a disk that the hosts share, as containers on one machine do. That cannot be seen from inside, so a
+ * host without space for all tests waits for its turn.
+ */
 export async function tryRestore(
   context: ApplyContext,
-  { host, snapshot, version }: ActionOf<'drill-restore'>,
+  action: ActionOf<'drill-restore'>,
   report: DrillReport,
+  oneAtATime: Queue,
 ): Promise<void> {
-  const { profile, signal, emit, profileArg } = context;
+  const { profile, signal, emit } = context;
+  const { host, snapshot, version } = action;
   const transport = getTransport(context, host);
   const { dataDir } = getLayout(profile, { name: host, init: transport.init });
-  const restoreLocation = { transport, folders: ['/var/tmp', posix.dirname(dataDir)], dataDir, privileged: true };
+  const place = { transport, folders: ['/var/tmp', posix.dirname(dataDir)], dataDir, privileged: true };
+  const target = await getHealthTarget(context);
+  const members = target.members.filter(({ name }) => name === host);
+  await withLinks({ ...target, members }, async ([link]) => {
+    if (link === undefined) throw new WizardError('bug', t`No connection to ${host}.`);
+    const { dbBytes = 0, failedAt } = await link.sample();
+    const member = { client: link.client, bytes: snapshot?.bytes ?? dbBytes, isAnswering: !failedAt };
+    const restoreAt = (place: CheckPlace) => restoreAndCompare(context, action, place, member);
+    const folder = await findSharedFolder(place, { bytes: member.bytes, version, signal }, profile.hosts.length);
+    const restored = await (folder ? restoreAt({ ...place, folders: [folder] }) : oneAtATime(() => restoreAt(place)));
+    report.restores.push({ ...restored, ...(snapshot && { at: snapshot.at }) });
+    const { comparison, ...result } = restored;
+    const verified = comparison === 'equal';
+    emit({ type: 'restored', ...result, verified, ...(snapshot && { at: new Date(snapshot.at).toISOString() }) });
+  }).catch((thrown: unknown) => {
+    // Several hosts may fail at once, so each error names its own.
+    throw thrown instanceof WizardError && thrown.host === undefined ? thrown.extend({ host }) : thrown;
+  });
+}
+
+/** Restores the host's last backup, or without one a snapshot that is streamed from the member now. */
+async function restoreAndCompare(
+  { signal, emit, profileArg }: ApplyContext,
+  { host, snapshot, version }: ActionOf<'drill-restore'>,
+  place: CheckPlace,
+  { client, bytes, isAnswering }: { client: EndpointClient; bytes: number; isAnswering: boolean },
+): Promise<Omit<Restored, 'at'>> {
   const doctorSteps = [t`Diagnose the problem:`, `etcd-wizard doctor ${profileArg}`];
   const next = snapshot
     ? [t`The snapshot is unusable. Take a new one on that host:`, `sudo ${SAVE_SCRIPT} now`]
     : doctorSteps;
   const snapshotRevision = snapshot && parseSnapshotName(posix.basename(snapshot.path))?.revision;
   emit({ type: 'waiting', host, reason: t`restoring the copy into a temporary member` });
-  const target = await getHealthTarget(context);
-  const members = target.members.filter(({ name }) => name === host);
-  const { comparison, ...result } = await withLinks({ ...target, members }, async ([link]) => {
-    if (link === undefined) throw new WizardError('bug', t`No connection to ${host}.`);
-    const { dbBytes = 0, failedAt } = await link.sample();
-    const { client } = link;
-    // The member's checksums at the snapshot's revision. There are none if the member did not answer.
-    const hashes = failedAt
-      ? []
-      : await unlessAborted(snapshot ? readPastHash(client, snapshotRevision) : readHash(client), signal);
-    const openSnapshot = async function* () {
-      for await (const part of client.snapshot({ idleMs: IDLE_MS, signal })) yield part.bytes;
-    };
-    const startedAt = performance.now();
-    const restoredHashes = await restoreAside(restoreLocation, {
-      version,
-      // The restored data is checksummed at each revision in `hashes`, and at this one: 0 is its latest.
-      revision: 0,
-      hashes,
-      signal,
-      next,
-      onProgress: () => undefined,
-      source: snapshot ? { hostPath: snapshot.path } : { open: openSnapshot },
-      bytes: snapshot?.bytes ?? dbBytes,
-    });
-    return {
-      host,
-      revision: Math.max(...restoredHashes.map(({ revision }) => revision)),
-      elapsedMs: Math.round(performance.now() - startedAt),
-      comparison: compareHashes(hashes, restoredHashes),
-    };
+  // The member's checksums at the snapshot's revision.
+  const hashes = isAnswering
+    ? await unlessAborted(snapshot ? readPastHash(client, snapshotRevision) : readHash(client), signal)
+    : [];
+  const openSnapshot = async function* () {
+    for await (const part of client.snapshot({ idleMs: IDLE_MS, signal })) yield part.bytes;
+  };
+  const startedAt = performance.now();
+  const restoredHashes = await restoreAside(place, {
+    version,
+    // The restored data is checksummed at each revision in `hashes`, and at this one: 0 is its latest.
+    revision: 0,
+    hashes,
+    signal,
+    next,
+    onProgress: () => undefined,
+    source: snapshot ? { hostPath: snapshot.path } : { open: openSnapshot },
+    bytes,
   });
+  const comparison = compareHashes(hashes, restoredHashes);
   // An older snapshot may differ for a good reason: after a restore the cluster uses the same revisions again.
   if (comparison === 'different' && snapshot === undefined)
     throw new WizardError('proof', t`The restored data does not match the data on ${host}.`, {
@@ -152,9 +173,8 @@ export async function tryRestore(
       why: t`Its disk or database may be damaged.`,
       next: doctorSteps,
     });
-  report.restores.push({ ...result, comparison, ...(snapshot && { at: snapshot.at }) });
-  const verified = comparison === 'equal';
-  emit({ type: 'restored', ...result, verified, ...(snapshot && { at: new Date(snapshot.at).toISOString() }) });
+  const revision = Math.max(...restoredHashes.map((each) => each.revision));
+  return { host, revision, elapsedMs: Math.round(performance.now() - startedAt), comparison };
 }
 
 /**

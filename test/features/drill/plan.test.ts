@@ -14,12 +14,10 @@ const ALL = [
 ];
 
 describe('a drill', () => {
-  it('stops one member after another, the leader last, when all else has worked', () => {
+  it('restores on all hosts at once, then stops one member after another, the leader last', () => {
     const world = healthyWorld();
     expect(steps(world)).toEqual(ALL);
-    const rounds = plan(world).actions.map(({ round }) => round);
-    expect(new Set(rounds).size).toBe(ALL.length);
-    expect(rounds).toEqual(rounds.toSorted((a = 0, b = 0) => a - b));
+    expect(plan(world).actions.map(({ round }) => round)).toEqual([0, 1, 1, 1, 2, 3, 4]);
   });
 
   it('restores the snapshot that a host has saved', () => {

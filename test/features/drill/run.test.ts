@@ -52,3 +52,14 @@ it('a drill reports what it has shown, with the shortest of breaks', () => {
   expect(renewal).toBe('  All certificates can be renewed.');
   expect(snapshot).toMatch(/^ {2}pi2 can restore its snapshot from .*2026.*: revision 7, in 1\.3 s\.$/);
 });
+
+it('a drill reports its restores in the order of its plan, whichever ended first', () => {
+  const restores = ['pi1', 'pi3', 'pi2'].map((host) => ({
+    host,
+    revision: 7,
+    elapsedMs: 1,
+    comparison: 'equal' as const,
+  }));
+  const outages = ['pi2', 'pi3', 'pi1'].map((host) => ({ host, count: 1, lost: 0, pauseMs: 1 }));
+  expect(formatReport({ restores, outages }).join().match(/pi\d/g)?.join()).toBe('pi2,pi3,pi1,pi2,pi3,pi1');
+});

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { createQueue, type Queue } from '../../../src/base/parallel.ts';
 import { type ApplyContext, REPLAY } from '../../../src/engine/options.ts';
 import { type DrillReport, pauseMember, tryRenewal, tryRestore } from '../../../src/features/drill/steps.ts';
 import PROBE_TOOLS from '../../../src/hosts/scripts/probe-tools.sh';
@@ -17,15 +18,15 @@ import { hurryDeadlines } from '../../support/fast.ts';
 import { MemoryEtcd } from '../../support/memory-etcd.ts';
 
 type Answer = NonNullable<Parameters<typeof fakeTransport>[1]>;
-type Step = (context: ApplyContext, action: never, report: DrillReport) => Promise<void>;
-type Given = Partial<ApplyContext> & { isCrammed?: boolean; names?: string[]; lost?: string };
+type Step = (context: ApplyContext, action: never, report: DrillReport, queue: Queue) => Promise<void>;
+type Given = Partial<ApplyContext> & { isCrammed?: boolean; names?: string[]; lost?: string; queue?: Queue };
 
 /** Does a step on pi2, by default of two members. */
 async function perform(
   step: Step,
   action: object,
   answer: (etcd: MemoryEtcd) => Answer,
-  { isCrammed = false, names = ['pi1', 'pi2'], lost, ...more }: Given = {},
+  { isCrammed = false, names = ['pi1', 'pi2'], lost, queue = createQueue(), ...more }: Given = {},
 ) {
   const etcd = Object.assign(new MemoryEtcd(), { isCrammed });
   onTestFinished(async () => void (await etcd.stop()));
@@ -60,7 +61,7 @@ async function perform(
     ...more,
   } as unknown as ApplyContext;
   const report: DrillReport = { restores: [], outages: [] };
-  const end = await settle(step(context, { host: 'pi2', ...action } as never, report));
+  const end = await settle(step(context, { host: 'pi2', ...action } as never, report, queue));
   return formatOutcome({ calls, events, report, end }).replaceAll(/(Ms|count|writes): [\d.]+/g, '$1: SOME');
 }
 
@@ -124,6 +125,27 @@ describe('the restore', () => {
         return { stdout: 'hash 0 [{"HashKV":{"header":{"revision":9},"hash":77}}]\n' };
       };
     expect(await perform(tryRestore, { version: '3.5.16' }, answer)).toContain('type: restored');
+  });
+
+  // One test of this snapshot needs 131,081 kB.
+  it.each([
+    ['runs beside the others with space for all of them', 300_000, 0, 'type: restored'],
+    ['waits for its turn with space for one', 200_000, 1, 'type: restored'],
+    ['names its host without space', 100_000, 1, /code: unsupported.*host: pi2/s],
+  ])('%s', async (_, freeKb, expectedTurns, expected) => {
+    let turns = 0;
+    const queue: Queue = (task) => {
+      turns += 1;
+      return task();
+    };
+    const answer: Answer = (script, { args = [] }) => ({
+      stdout:
+        script === PROBE_TOOLS
+          ? `version 3.5.16\n${Number(args[0]) < freeKb ? 'folder /var/tmp\n' : ''}`
+          : 'hash 0 [{"HashKV":{"header":{"revision":9},"hash":77}}]\n',
+    });
+    expect(await perform(tryRestore, { version: '3.5.16', snapshot }, () => answer, { queue })).toMatch(expected);
+    expect(turns).toBe(expectedTurns);
   });
 
   it.each([

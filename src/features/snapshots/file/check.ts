@@ -54,6 +54,8 @@ const LOG_BYTES = 2 * 64 * 2 ** 20;
 const SPACE_FACTOR = 2.25;
 /** Long enough to write gigabytes to a Raspberry Pi's SD card. */
 const CHECK_MS = 3 * 60 * 60_000;
+/** The script's exit code if etcd or etcdutl was killed. */
+const KILLED = 75;
 
 /**
  * Uses the first machine that has etcd's tools of the same minor version, and enough free space.
@@ -77,15 +79,25 @@ export async function checkSnapshot(places: readonly CheckPlace[], options: Chec
 
 const describePlace = ({ kind, host }: Transport): string => (kind === 'local' ? t`this computer` : host);
 
-const countNeededBytes = ({ bytes }: CheckOptions): number => bytes * SPACE_FACTOR + LOG_BYTES;
+type Needs = Pick<CheckOptions, 'bytes' | 'version' | 'signal'>;
+
+const countNeededBytes = ({ bytes }: Needs): number => bytes * SPACE_FACTOR + LOG_BYTES;
+
+/** @returns a folder with space for this many checks at once, if there is one */
+export const findSharedFolder = (place: CheckPlace, needs: Needs, checks: number): Promise<string | undefined> =>
+  findFolder(place, needs, checks).catch((thrown: unknown) => {
+    if (thrown instanceof WizardError && thrown.code === 'unsupported') return undefined;
+    throw thrown;
+  });
 
 /** @throws WizardError `unsupported` without tools or free space */
 async function findFolder(
   { transport, folders, dataDir = '', privileged }: CheckPlace,
-  options: CheckOptions,
+  options: Needs,
+  checks = 1,
 ): Promise<string> {
   const { code, stdout } = await transport.exec(PROBE_TOOLS, {
-    args: [String(Math.ceil(countNeededBytes(options) / 1024)), dataDir, ...folders],
+    args: [String(Math.ceil((checks * countNeededBytes(options)) / 1024)), dataDir, ...folders],
     privileged,
     signal: options.signal,
     label: t`find the etcd tools`,
@@ -131,10 +143,16 @@ export async function readHash(client: EndpointClient, revision?: number): Promi
   }
 }
 
+/** @returns the snapshot's path if that machine can read it itself, which saves sending it */
+function findPathOn({ kind }: Transport, source: CheckOptions['source']): string | undefined {
+  if ('hostPath' in source) return source.hostPath;
+  return kind === 'local' && 'file' in source && typeof source.file !== 'string' ? source.file.path : undefined;
+}
+
 /**
  * Restores the snapshot into a temporary member, which is removed again.
- * @returns checksums of the restored data, the last one at its last revision
- * @throws WizardError `proof` if etcd cannot restore it, `unsupported` without tools or free space
+ * @returns checksums of the restored data
+ * @throws WizardError `proof` if etcd cannot restore it, `unsupported` without tools, free space or memory
  */
 export async function restoreAside(place: CheckPlace, options: CheckOptions): Promise<[KeysHash, ...KeysHash[]]> {
   const { transport, dataDir = '', privileged } = place;
@@ -143,15 +161,16 @@ export async function restoreAside(place: CheckPlace, options: CheckOptions): Pr
   const folder = await findFolder(place, options);
   const onSent = (sent: number) => onProgress(transport, sent / bytes);
   // Revision 0 asks for the latest one.
-  const revisions = [...new Set([...hashes.map((each) => each.revision), revision, 0])];
-  const isOnHost = 'hostPath' in source;
+  const revisions = [...new Set([0, ...hashes.map((each) => each.revision), revision])];
+  const path = findPathOn(transport, source);
+  if (path !== undefined) onSent(bytes);
   const rootCredentials = await createRootLogin();
-  const { code, stdout, stderr } = await transport.exec(isOnHost ? CHECK_HOST_SNAPSHOT : CHECK_SNAPSHOT, {
-    args: [...(isOnHost ? [source.hostPath] : []), folder, dataDir, ...revisions.map(String)],
+  const { code, stdout, stderr } = await transport.exec(path ? CHECK_HOST_SNAPSHOT : CHECK_SNAPSHOT, {
+    args: [...(path ? [path] : []), folder, dataDir, ...revisions.map(String)],
     async *input() {
       yield rootCredentials;
-      if (isOnHost) return;
-      yield* 'file' in source ? readFileParts(source.file, onSent) : source.open(onSent);
+      if ('open' in source) yield* source.open(onSent);
+      else if ('file' in source && !path) yield* readFileParts(source.file, onSent);
     },
     privileged,
     timeoutMs: CHECK_MS,
@@ -165,9 +184,11 @@ export async function restoreAside(place: CheckPlace, options: CheckOptions): Pr
     if (first) return [first, ...others];
     throw new WizardError('unsupported', t`the restored member did not report a checksum.`, { evidence });
   }
+  // A lack of memory or disk space says nothing about the snapshot, so another machine may still verify it.
+  if (code === KILLED)
+    throw new WizardError('unsupported', t`etcd was killed during the check, probably for lack of memory.`);
   // The script reports a failure as `@! REASON`.
   const reason = lines.find((line) => line.startsWith('@! '))?.slice('@! '.length) ?? t`the check ended early`;
-  // A full disk says nothing about the snapshot, so another machine may still verify it.
   if (/no space left|quota exceeded/i.test(evidence.join(' ')))
     throw new WizardError(
       'unsupported',

@@ -52,6 +52,11 @@ export class Spool {
     this.#expectedBytes = expectedBytes;
   }
 
+  /** Where another program on this computer can read it until it is published. A temporary one has no path. */
+  get path(): string | undefined {
+    return this.#target.isTemporary ? undefined : this.#hiddenPath;
+  }
+
   /** The caller publishes or discards the result. @throws WizardError `state` */
   static async create(target: Target, expectedBytes = 0): Promise<Spool> {
     const path = join(target.folder, `${UNFINISHED_PREFIX}${process.pid}.${randomBytes(4).toString('hex')}`);

@@ -43,9 +43,13 @@ it('uses the first machine that can, and no further one', async () => {
     calls: [
       'pi0 $ 2490368||/var/tmp|/srv|/srv',
       'pi1 # 2490368|/data|/var/tmp|/srv|/srv',
-      'pi1 # /a.db|/srv|/data|8|9|0',
+      'pi1 # /a.db|/srv|/data|0|8|9',
     ],
   });
+});
+
+it('goes on to the next machine if etcd was killed for lack of memory', async () => {
+  expect((await check([TOOLS, { code: 75 }], [TOOLS])).end).toEqual({ place: 'pi1', result: 'equal' });
 });
 
 it.each<[string, ...[Answer, Answer?][]]>([

@@ -1,10 +1,10 @@
 /** Snapshots of a real etcd, taken over the wire and restored on this machine. */
 import { execFileSync } from 'node:child_process';
 import { appendFileSync } from 'node:fs';
-import { mkdtemp, readdir, readFile, rm, stat, truncate, writeFile } from 'node:fs/promises';
+import { mkdtemp, readdir, readFile, rm, stat, symlink, truncate, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { sha256 } from '../../../../src/base/sha256.ts';
 import { listUserSteps } from '../../../../src/etcd/users.ts';
 import { EndpointClient } from '../../../../src/etcd-client/endpoint.ts';
@@ -153,6 +153,28 @@ describe.each(versions.filter((version) => binaries.get(version) !== ''))('snaps
       ]);
     }, 60_000);
   });
+
+  it.runIf(version === DEFAULT_ETCD)(
+    'is kept, unverified, if the temporary member is killed',
+    async () => {
+      const tools = dirname(binaries.get(version) ?? '');
+      // Beside the real programs, because root does not start those in a folder that other accounts can write to.
+      const killed = await mkdtemp(`${tools}-killed-`);
+      const before = process.env.PATH;
+      onTestFinished(async () => {
+        process.env.PATH = before;
+        await rm(killed, { recursive: true });
+      });
+      for (const name of ['etcdctl', 'etcdutl']) await symlink(join(tools, name), join(killed, name));
+      const script = `#!/bin/sh\n[ "$1" = --version ] || kill -KILL $$\nexec '${tools}/etcd' --version\n`;
+      await writeFile(join(killed, 'etcd'), script, { mode: 0o755 });
+      process.env.PATH = [killed, before].join(delimiter);
+      const saved = await save();
+      await rm(saved.file);
+      expect(saved.check).toEqual([expect.stringContaining('memory')]);
+    },
+    60_000,
+  );
 
   it('is compared with users enabled, too', async () => {
     const client = new EndpointClient(cluster.member('m1').clientUrl, cluster.credentials);
