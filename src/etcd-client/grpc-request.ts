@@ -137,16 +137,23 @@ export async function* receiveMessages(
   stream.setTimeout(idleMs, () => fail({ code: 'ETIMEDOUT' }));
   signal?.addEventListener('abort', abort, { once: true });
   try {
-    let pending: Buffer = Buffer.alloc(0);
+    // Chunks are joined only once they complete the next prefix or message.
+    let chunks: Buffer[] = [];
+    let missingBytes = PREFIX_BYTES;
     for await (const chunk of stream as AsyncIterable<Buffer>) {
-      pending = pending.length === 0 ? chunk : Buffer.concat([pending, chunk]);
-      while (pending.length >= PREFIX_BYTES) {
-        const length = pending.readUInt32BE(1);
+      chunks.push(chunk);
+      missingBytes -= chunk.length;
+      if (missingBytes > 0) continue;
+      let pending = Buffer.concat(chunks);
+      for (;;) {
+        const length = pending.length < PREFIX_BYTES ? 0 : pending.readUInt32BE(1);
         if (length > MAX_BODY_BYTES) fail({ code: 'ERR_TOO_LARGE' });
-        if (pending.length < PREFIX_BYTES + length) break;
+        missingBytes = PREFIX_BYTES + length - pending.length;
+        if (missingBytes > 0) break;
         yield pending.subarray(PREFIX_BYTES, PREFIX_BYTES + length);
         pending = pending.subarray(PREFIX_BYTES + length);
       }
+      chunks = [pending];
     }
     await closed;
   } catch (error) {

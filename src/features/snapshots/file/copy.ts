@@ -1,11 +1,11 @@
 /** Streams a snapshot from a member's client port into a spool. Memory use does not depend on the snapshot's size. */
 
-import { createHash } from 'node:crypto';
 import { WizardError } from '../../../base/errors.ts';
 import { t } from '../../../base/language.ts';
-import { CHECKSUM_BYTES, type KeysHash, type SnapshotContent } from '../../../etcd/snapshot-file.ts';
+import type { KeysHash, SnapshotContent } from '../../../etcd/snapshot-file.ts';
 import type { EndpointClient } from '../../../etcd-client/endpoint.ts';
 import { formatBytes } from '../../../terminal/units.ts';
+import { SnapshotChecksum } from './checksum.ts';
 import { Spool, type Target } from './spool.ts';
 
 /** How long a member may send nothing. It reads its disk meanwhile, and an SD card may stall. */
@@ -42,24 +42,20 @@ export async function copySnapshot(client: EndpointClient, options: CopyOptions)
   const { signal, onProgress } = options;
   const spool = await Spool.create(options, options.expectedBytes);
   try {
-    const hash = createHash('sha256');
-    // A snapshot ends with the SHA-256 of all bytes before it. Any part may be the last, so its tail is held back from the hash.
-    let tail = Buffer.alloc(0);
+    const hash = new SnapshotChecksum();
     let bytes = 0;
     for await (const part of client.snapshot({ idleMs: IDLE_MS, signal })) {
       spool.write(part.bytes);
       bytes += part.bytes.length;
-      const unhashed = Buffer.concat([tail, part.bytes]);
-      const end = Math.max(0, unhashed.length - CHECKSUM_BYTES);
-      hash.update(unhashed.subarray(0, end));
-      tail = unhashed.subarray(end);
+      hash.update(part.bytes);
       onProgress(bytes, bytes / Math.max(1, bytes + part.remaining));
     }
-    if (tail.length < CHECKSUM_BYTES || !hash.copy().digest().equals(tail))
+    const checksum = hash.finish();
+    if (checksum === undefined)
       throw new WizardError('proof', t`The snapshot is incomplete: its checksum does not match.`, {
         why: t`The ${formatBytes(bytes)} received so far was deleted.`,
       });
-    return { spool, bytes, checksum: hash.update(tail).digest('hex') };
+    return { spool, bytes, checksum };
   } catch (thrown) {
     await spool.discard();
     throw thrown;

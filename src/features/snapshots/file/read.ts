@@ -1,16 +1,11 @@
 /** Reads a snapshot file on this computer: checks its size and checksum, and reads its revision and members. */
 
-import { createHash } from 'node:crypto';
 import { WizardError } from '../../../base/errors.ts';
 import { t } from '../../../base/language.ts';
 import { explainFileError } from '../../../base/regular-file.ts';
 import { BoltError, type ReadAt } from '../../../etcd/bolt.ts';
-import {
-  CHECKSUM_BYTES,
-  findSizeProblem,
-  readSnapshotContent,
-  type SnapshotContent,
-} from '../../../etcd/snapshot-file.ts';
+import { findSizeProblem, readSnapshotContent, type SnapshotContent } from '../../../etcd/snapshot-file.ts';
+import { SnapshotChecksum } from './checksum.ts';
 import { type DataFile, getOrigin, openData, readFileParts, statData } from './data-file.ts';
 
 export interface SnapshotFile extends SnapshotContent {
@@ -45,16 +40,11 @@ export async function inspectSnapshotFile(file: DataFile): Promise<SnapshotFile>
   const path = getOrigin(file);
   const content = await readSnapshotFile(file);
   try {
-    const hash = createHash('sha256');
-    // A snapshot ends with the SHA-256 of all bytes before it. Any part may be the last, so its tail is held back from the hash.
-    let tail = Buffer.alloc(0);
-    for await (const part of readFileParts(file)) {
-      const unhashed = Buffer.concat([tail, part]);
-      hash.update(unhashed.subarray(0, -CHECKSUM_BYTES));
-      tail = unhashed.subarray(-CHECKSUM_BYTES);
-    }
-    if (!hash.copy().digest().equals(tail)) throw createError(path, t`It is corrupt: its checksum does not match.`);
-    return { ...content, checksum: hash.update(tail).digest('hex') };
+    const hash = new SnapshotChecksum();
+    for await (const part of readFileParts(file)) hash.update(part);
+    const checksum = hash.finish();
+    if (checksum === undefined) throw createError(path, t`It is corrupt: its checksum does not match.`);
+    return { ...content, checksum };
   } catch (thrown) {
     throw explainSnapshotError(path, thrown);
   }
