@@ -43,7 +43,7 @@ const MODULES = [
 const ONLY: [target: string[], modules: string[]][] = [
   [['ssh2'], ['src/hosts/']],
   [['tar-stream'], ['src/hosts/', 'src/engine/archive/']],
-  [['age-encryption'], ['src/features/snapshots/kit/format.ts']],
+  [['age-encryption'], ['src/features/snapshots/kit/age.ts']],
   [['node-forge'], ['src/pki/']],
   [['conf'], ['src/profile/store.ts']],
   [['@inquirer/prompts'], ['src/frontends/']],

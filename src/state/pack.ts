@@ -3,7 +3,7 @@
  * computer, or as a backup.
  */
 
-import { createCipheriv, createDecipheriv, randomBytes, scrypt } from 'node:crypto';
+import { createCipheriv, createDecipheriv, randomBytes, type ScryptOptions, scrypt } from 'node:crypto';
 import { promisify } from 'node:util';
 import { gunzip, gzip } from 'node:zlib';
 import { WizardError } from '../base/errors.ts';
@@ -28,15 +28,16 @@ const SALT_OFFSET = MARK.length;
 const NONCE_OFFSET = SALT_OFFSET + 16;
 const TAG_OFFSET = NONCE_OFFSET + 12;
 const CONTENT_OFFSET = TAG_OFFSET + 16;
-/** 128 MiB and about half a second: what OWASP recommends for scrypt. */
-const SCRYPT_COST = { N: 2 ** 17, r: 8, p: 1, maxmem: 2 ** 28 };
+/** 128 MiB and about half a second: what OWASP recommends. age's default takes twice that, which a Pi with 512 MB cannot spare. */
+export const SCRYPT_LOG_N = 17;
 
-const deriveKey = (passphrase: string, salt: Buffer): Promise<Buffer> =>
-  promisify<string, Buffer, number, typeof SCRYPT_COST, Buffer>(scrypt)(
+export const deriveKey = (passphrase: string, salt: Buffer, logN = SCRYPT_LOG_N): Promise<Buffer> =>
+  promisify<string, Buffer, number, ScryptOptions, Buffer>(scrypt)(
     passphrase.normalize('NFC'),
     salt,
-    32, // bytes of an AES-256 key
-    SCRYPT_COST,
+    32, // bytes of the key
+    // It takes a little more than N kB.
+    { N: 2 ** logN, r: 8, p: 1, maxmem: 2 ** 20 + 2 ** (logN + 10) },
   );
 
 const isContent = (value: unknown): value is Omit<PackedCluster, 'files'> & { files: Record<string, string> } =>

@@ -19,7 +19,7 @@ export async function* streamTar(files: readonly StreamedFile[]): AsyncGenerator
     archive.finalize();
   };
   fill().catch((error: Error) => archive.destroy(error));
-  for await (const part of archive) yield Buffer.from(part as Uint8Array);
+  yield* archive as AsyncIterable<Buffer>;
 }
 
 /** The caller reads each file to its end. @throws the error of `source`, or one for an invalid archive */

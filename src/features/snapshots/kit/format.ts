@@ -5,7 +5,6 @@
 
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
-import { Decrypter, Encrypter } from 'age-encryption';
 import { WizardError } from '../../../base/errors.ts';
 import { t } from '../../../base/language.ts';
 import { MAX_BYTES } from '../../../base/limits.ts';
@@ -13,29 +12,15 @@ import { readTar, streamTar } from '../../../engine/archive/stream.ts';
 import type { PackedCluster } from '../../../state/pack.ts';
 import { type DataFile, readFileParts, statData } from '../file/data-file.ts';
 import { Spool, type Target } from '../file/spool.ts';
+import { decrypt, encrypt, type FileKey, unlock, verifyHeader } from './age.ts';
 
 const PROFILE = 'profile.yaml';
 const STATE_FOLDER = 'state/';
 const SNAPSHOT = 'snapshot.db';
-/** 128 MiB, as for a pack. age's default takes twice that, which a Raspberry Pi with 512 MB cannot spare. */
-const SCRYPT_LOG_N = 17;
 
 export type KitContent = Pick<PackedCluster, 'profile' | 'files'>;
 
-/** Opens one kit, and says nothing about its passphrase. age calls it the file key. */
-export type KitKey = Uint8Array;
-
-/** Without a buffer of its own, because the parts are large. */
-function toWebStream(parts: AsyncGenerator<Uint8Array, void>): ReadableStream<Uint8Array> {
-  return new ReadableStream({
-    async pull(controller) {
-      const { done, value } = await parts.next();
-      if (done) controller.close();
-      else controller.enqueue(value);
-    },
-    cancel: async () => void (await parts.return()),
-  });
-}
+export type KitKey = FileKey;
 
 /** @returns the encrypted file, not yet published @throws WizardError `state`; the signal's reason */
 export async function writeKit(
@@ -50,11 +35,8 @@ export async function writeKit(
     ...Object.entries(files).map(([path, bytes]) => toEntry(`${STATE_FOLDER}${path}`, bytes)),
     { name: SNAPSHOT, size, read: () => readFileParts(snapshot) },
   ];
-  const encrypter = new Encrypter();
-  encrypter.setPassphrase(passphrase.normalize('NFC'));
-  encrypter.setScryptWorkFactor(SCRYPT_LOG_N);
   return Spool.fill(target, size, async (spool) => {
-    for await (const part of await encrypter.encrypt(toWebStream(streamTar(entries)))) {
+    for await (const part of encrypt(streamTar(entries), passphrase)) {
       signal.throwIfAborted();
       spool.write(part);
     }
@@ -67,39 +49,20 @@ async function readHeader(path: string): Promise<Buffer> {
   return Buffer.alloc(0);
 }
 
-function createDecrypter(key: KitKey): Decrypter {
-  const decrypter = new Decrypter();
-  decrypter.addIdentity({ unwrapFileKey: () => key });
-  return decrypter;
-}
-
 /** @returns undefined if the passphrase is wrong @throws WizardError `bad-input` for a damaged file */
 export async function unlockKit(path: string, passphrase: string): Promise<KitKey | undefined> {
-  const decrypter = new Decrypter();
-  decrypter.addPassphrase(passphrase.normalize('NFC'));
-  // age asks its identities in order, so it reaches this one only with a readable header that the passphrase does not open.
-  let isWrong = false;
-  decrypter.addIdentity({
-    unwrapFileKey() {
-      isWrong = true;
-      return null;
-    },
-  });
   try {
-    return await decrypter.decryptHeader(await readHeader(path));
+    return await unlock(await readHeader(path), passphrase);
   } catch (cause) {
-    if (isWrong) return undefined;
     throw createDamageError(path, cause);
   }
 }
 
 export const isKeyOfKit = async (path: string, key: KitKey): Promise<boolean> =>
-  createDecrypter(key)
-    .decryptHeader(await readHeader(path))
-    .then(
-      () => true,
-      () => false,
-    );
+  verifyHeader(await readHeader(path), key).then(
+    () => true,
+    () => false,
+  );
 
 /**
  * Reads the kit to its end, because only the last bytes show that it is complete. The content is not validated.
@@ -115,8 +78,7 @@ export async function readKit(
   let hasSnapshot = false;
   let smallBytes = 0;
   try {
-    const plaintext = await createDecrypter(key).decrypt(toWebStream(readFileParts(path)));
-    for await (const { name, size, parts } of readTar(plaintext)) {
+    for await (const { name, size, parts } of readTar(decrypt(readFileParts(path), key))) {
       if (name === SNAPSHOT && !hasSnapshot) {
         hasSnapshot = true;
         for await (const part of parts) {
