@@ -24,6 +24,7 @@ import { openScreens } from './width/open-screens.ts';
 import { readers } from './width/readers.ts';
 import { renewal } from './width/renewal.ts';
 import { upkeep } from './width/upkeep.ts';
+import { snapshots } from './width/snapshots.ts';
 import { withoutProfile } from './without-profile.ts';
 
 type Section = 'speed' | 'pi' | 'width';
@@ -58,6 +59,7 @@ const PARTS: Record<string, Part> = {
   upkeep: { section: 'width', needsLab: true, measure: () => upkeep(30) },
   renewal: { section: 'width', needsLab: true, measure: () => renewal(3) },
   'key-browser': { section: 'width', needsLab: true, measure: () => keyBrowser(5, 100_000) },
+  snapshots: { section: 'width', needsLab: true, measure: snapshots },
   clients: { measure: clients },
   slips: { measure: slips },
   heap: { section: 'width', needsLab: true, measure: openScreens },

@@ -2,7 +2,7 @@
 import { limitRow, type Row, type Run, ratioRow, timeRow } from '../report.ts';
 
 /** The free memory that the manual asks for. */
-const MAX_MB = 400;
+export const MAX_MB = 400;
 
 export interface Timing {
   /** For example `30 MB`. */
