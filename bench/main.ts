@@ -23,8 +23,8 @@ import { keyBrowser } from './width/key-browser.ts';
 import { openScreens } from './width/open-screens.ts';
 import { readers } from './width/readers.ts';
 import { renewal } from './width/renewal.ts';
-import { upkeep } from './width/upkeep.ts';
 import { snapshots } from './width/snapshots.ts';
+import { upkeep } from './width/upkeep.ts';
 import { withoutProfile } from './without-profile.ts';
 
 type Section = 'speed' | 'pi' | 'width';
