@@ -143,6 +143,7 @@ export interface Operation {
   isGradual?: true;
   /** The steps for the kinds of actions that only this operation plans. */
   steps?: Partial<Steps>;
+  listScripts?: HostJob['listScripts'];
   /** Called before connecting. Returns the operation to run: what is left of it, if an earlier run has begun it. */
   open?(state: ClusterState): Promise<Operation>;
   /**
@@ -230,6 +231,8 @@ export interface ApplyContext extends Omit<ConvergeOptions, 'authority'> {
   peerCredentials: Map<string, TlsCredentials>;
   /** Members of an adopted cluster (one that etcd-wizard did not set up) may still have no TLS. */
   plain?: boolean;
+  /** Set in steps after which no member stays up to serve clients or to take over the leadership. */
+  stopsAllMembers?: boolean;
   /** Members that this run has started, and that therefore have the profile's client port. */
   started?: Set<string>;
   /** Hosts that this run has changed, possibly with `controller`. Decides between "failed" and "partly applied". */

@@ -179,7 +179,7 @@ const guardTransport = (transport: Transport, lock: readonly string[], refresh: 
     if (result.code === LOCK_LOST) await refresh();
     return result;
   },
-  announce: (scripts) => transport.announce?.(scripts.map(guardScript)),
+  announce: (scripts, isUrgent) => transport.announce?.(scripts.map(guardScript), isUrgent),
   dial: (...wanted) => transport.dial(...wanted),
   close: () => transport.close(),
 });

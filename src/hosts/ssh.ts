@@ -126,14 +126,14 @@ export class SshTransport implements Transport {
       const password = await this.#getCheckedPassword(options);
       // The check may have shown that sudo needs no password.
       if (this.privilege === 'sudo-password')
-        return this.#assertNotRefused(await this.#runWithPassword(password, script, options));
+        return this.#assertNotRefused(await this.#runAsRoot(script, options, privilege, password));
     }
-    const result = await this.#runScript(script, options, this.privilege ?? privilege);
+    const result = await this.#runAsRoot(script, options, this.privilege ?? privilege);
     return privilege === 'root' ? result : this.#assertNotRefused(result);
   }
 
-  announce(scripts: readonly AnnouncedScript[]): void {
-    if (this.privilege !== 'sudo-password') return;
+  announce(scripts: readonly AnnouncedScript[], isUrgent = false): void {
+    if (this.privilege === 'root' || (this.privilege !== 'sudo-password' && !isUrgent)) return;
     const known = [...this.#announced, ...(this.#batch?.remaining ?? [])];
     this.#announced.push(...scripts.filter((script) => !known.some((each) => isSameScript(each, script))));
   }
@@ -184,15 +184,15 @@ export class SshTransport implements Transport {
     return lookup;
   }
 
-  async #runWithPassword(password: string, script: string, options: ExecOptions): Promise<ExecResult> {
+  async #runAsRoot(script: string, options: ExecOptions, privilege: Privilege, password?: string): Promise<ExecResult> {
     if (this.#announced.some((each) => isCommandOf(each, script, options))) {
       const scripts = this.#announced.splice(0);
       // A batch saves nothing for a single script.
-      if (scripts.length > 1) this.#openBatch(password, scripts);
+      if (scripts.length > 1) this.#openBatch(scripts, privilege, password);
     }
     // The result is undefined if there is no batch, or if it cannot run this script.
     const result = await this.#batch?.exec(script, options);
-    return result ?? this.#runScript(script, options, 'sudo-password', password);
+    return result ?? this.#runScript(script, options, privilege, password);
   }
 
   #runScript(
@@ -207,12 +207,12 @@ export class SshTransport implements Transport {
     return this.#run(command, { ...options, input: prependPassword(password, options.input) });
   }
 
-  #openBatch(password: string, scripts: readonly AnnouncedScript[]): Batch {
+  #openBatch(scripts: readonly AnnouncedScript[], privilege: Privilege, password?: string): Batch {
     this.#batch?.end();
     this.#batch = new Batch(this.host, scripts, (script, options, onStart) => {
       // `options` is changed in place, because the batch updates its label for each script.
-      options.input = prependPassword(password, options.input);
-      return this.#run(buildCommandLine(script, [], 'sudo-password'), options, onStart);
+      if (password !== undefined) options.input = prependPassword(password, options.input);
+      return this.#run(buildCommandLine(script, [], privilege), options, onStart);
     });
     return this.#batch;
   }
@@ -317,7 +317,7 @@ export class SshTransport implements Transport {
   #tryPassword(password: string, { signal }: ExecOptions): Promise<ExecResult> {
     const options = { label: t`check the sudo password`, signal };
     const scripts = this.#announced.splice(0);
-    if (scripts.length > 0) return this.#openBatch(password, scripts).checkPassword(options);
+    if (scripts.length > 0) return this.#openBatch(scripts, 'sudo-password', password).checkPassword(options);
     const check = buildCommandLine(CHECK_PASSWORD_SCRIPT, [], 'sudo-password');
     return this.#run(check, { ...options, input: prependPassword(password) });
   }

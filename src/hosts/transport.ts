@@ -71,8 +71,11 @@ export interface Transport {
    * @throws WizardError `timeout`, `connect`, `privilege` (sudo refused), `interrupted`; a non-zero exit is a result, not an error.
    */
   exec(script: string, options?: ExecOptions): Promise<ExecResult>;
-  /** Names privileged scripts that are about to run, so that they can share one check of the sudo password. Runs nothing. */
-  announce?(scripts: readonly AnnouncedScript[]): void;
+  /**
+   * Names privileged scripts that are about to run, so that they can share one check of the sudo password. Runs nothing.
+   * @param isUrgent they share one sudo call without a password, too, because the cluster is down between them
+   */
+  announce?(scripts: readonly AnnouncedScript[], isUrgent?: boolean): void;
   /**
    * Opens a TCP connection *from that host* (direct-tcpip; a plain connection for the local transport).
    * @throws DialError

@@ -44,6 +44,9 @@ export function planMemberStop(
   });
 }
 
+/** `stop-foreign` also stops the cluster's own member; only the id tells. */
+export const isMemberStop = ({ id }: Action): boolean => id.startsWith('stop-member:');
+
 /** The action does nothing if the path no longer exists. */
 export function planMoveAside(name: string, layout: Layout, from: string, stamp: string, why?: string): Action[] {
   const to = getAsidePath({ layout }, from, stamp);

@@ -94,6 +94,21 @@ describe('announced scripts', () => {
     expect(await run('cat', { input })).toEqual([0, 'data\n', expect.any(String)]);
   });
 
+  it.each([
+    [true, 1],
+    [false, 2],
+  ])('share a sudo call without a password only if they are urgent: %s', async (isUrgent, calls) => {
+    const sudo = 'echo call >>"$0.log"; while [ "$1" != sh ]; do shift; done; set -- - - - - - "$@"';
+    const { transport, run, listAttempts } = open([], { sudo });
+    transport.privilege = 'sudo';
+    transport.announce([{ script: 'echo a' }, { script: 'echo b' }], isUrgent);
+    expect([await run('echo a'), await run('echo b')]).toEqual([
+      [0, 'a\n', ''],
+      [0, 'b\n', ''],
+    ]);
+    expect(listAttempts()).toHaveLength(calls);
+  });
+
   it('each check the lock', async () => {
     const { transport, listAttempts } = open([]);
     const path = join(folder, 'held');

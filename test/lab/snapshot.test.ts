@@ -111,7 +111,7 @@ describe('snapshot', () => {
 
     const args = [...restore, '--over', 'homelab'];
     // Both members are stopped, and their data is moved aside.
-    const ended = await runUntil(lab.controller, args, 12, 'SIGKILL');
+    const ended = await runUntil(lab.controller, args, 16, 'SIGKILL');
     expect(ended.sent).toBe(true);
     const replayed = await lab.run(['replay', 'homelab', '--yes', '--json']);
     expect(errorOf(replayed).next.join('\n')).toContain('etcd-wizard snapshot restore homelab');
@@ -120,6 +120,7 @@ describe('snapshot', () => {
     expect(actionsOf(restored).length).toBeGreaterThan(0);
     expect(await keys()).toHaveLength(20);
     expect(await lab.host(0).sh('ls /var/lib/etcd')).toMatch(/homelab\.before-/);
+    for (const host of lab.hosts.slice(0, 2)) expect(await host.journal('etcd')).not.toContain('transfer failed');
     expect(await lab.host(0).sh('ls /var/lib/log')).toMatch(/^wal\nwal\.before-/);
     expect(await lab.run(['plan', 'homelab'])).toMatchObject({ code: 0 });
   }, 300_000);
@@ -133,7 +134,7 @@ describe('snapshot', () => {
       );
     await lab.host(1).sh('systemctl daemon-reload');
     const { findings } = JSON.parse((await lab.run(['doctor', 'homelab', '--json'])).stdout);
-    expect(findings[0]).toMatchObject({ id: 'member-down', certainty: 'proved', hosts: ['pi2'] });
+    expect(findings[0]).toMatchObject({ id: 'host-reinstalled', certainty: 'proved', hosts: ['pi2'] });
     expect(findings[0].fix.commands).toContain('etcd-wizard rescue homelab');
     expect((await lab.run(['plan', 'homelab'])).stderr).toContain('etcd-wizard rescue homelab');
     const rescued = await lab.run(['rescue', 'homelab', '--yes']);

@@ -1,7 +1,9 @@
 /** What scripts do on the hosts of the fake cluster. */
 
+import { chunk } from 'es-toolkit/array/chunk';
 import { SWITCH_SCRIPT } from '../../src/engine/apply/archive.ts';
 import SEND_SCRIPT from '../../src/engine/apply/archive-send.sh';
+import HURRY_STOP from '../../src/engine/apply/hurry-stop.sh';
 import { READ_NEWEST_SNAPSHOT } from '../../src/engine/apply/voters.ts';
 import {
   CURRENT,
@@ -60,6 +62,7 @@ export const listScripts = (cluster: Cluster, { start, note }: Members): FakeScr
       return start(name);
     },
   ],
+  [HURRY_STOP, () => undefined],
   ['exec systemctl stop', (name) => halt(cluster, name, 'stop')],
   ['systemctl --no-reload disable --now', (name) => halt(cluster, name, 'stop for good')],
   [
@@ -87,9 +90,15 @@ export const listScripts = (cluster: Cluster, { start, note }: Members): FakeScr
   ],
   [
     'the new data is not there',
-    (name, [folder = '', dataDir = '']) => {
+    (name, [folder = '', dataDir = '', , ...renames]) => {
       cluster.hosts[name].changes.push(`put ${folder} into ${dataDir}`);
       cluster.hosts[name].files.delete(`${folder}/ready`);
+      const { files } = cluster.hosts[name];
+      for (const [from = '', to = ''] of chunk(renames, 2)) {
+        const staged = files.get(from);
+        if (staged === undefined) throw new Error(`${from} was not staged`);
+        files.set(to, staged).delete(from);
+      }
       cluster.data.add(name);
       // Restored data has a cluster of its own.
       cluster.etcd.members = [];

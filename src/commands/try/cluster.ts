@@ -105,7 +105,8 @@ export async function startCluster(
         (opened) => opened.releaseResources(),
         () => undefined,
       );
-      await service.stopAll();
+      // The data is removed, so nothing is gained by waiting for the leader's handover.
+      await service.stopAll(0);
       await folder.remove();
       delay[Symbol.dispose]();
     },

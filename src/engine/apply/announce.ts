@@ -10,36 +10,48 @@ import DISK_SCRIPT from '../../hosts/scripts/disk.sh';
 import { PUT_SCRIPT } from '../../hosts/scripts/put.ts';
 import type { AnnouncedScript, Transport } from '../../hosts/transport.ts';
 import { listTurns, type Turn } from '../../plan/rounds.ts';
+import { isMemberStop } from '../../plan/stop-member.ts';
 import type { Action, Plan } from '../../plan/types.ts';
 import type { ApplyContext } from '../options.ts';
 import WRITE_RECORD from '../write-record.sh';
 import { SWITCH_SCRIPT } from './archive.ts';
 import SEND_SCRIPT from './archive-send.sh';
 import ENSURE_USER from './ensure-user.sh';
+import HURRY_STOP from './hurry-stop.sh';
+import MOVE_ASIDE from './move-aside.sh';
 
 /** The scripts of short steps, by the kind of action. Any other script gets its own sudo call. */
 const SCRIPTS: Partial<Record<Action['kind'], AnnouncedScript>> = {
   'ensure-user': { script: ENSURE_USER },
+  'move-aside': { script: MOVE_ASIDE },
   'switch-etcd': { script: SWITCH_SCRIPT },
   'measure-disk': { script: BOOT, loadedScript: DISK_SCRIPT },
   files: { script: BOOT, loadedScript: PUT_SCRIPT },
 };
 
-type Providers = Pick<ApplyContext, 'service' | 'jobs'>;
+type Providers = Pick<ApplyContext, 'service' | 'jobs' | 'operation' | 'stopsAllMembers'>;
 
 function listScripts(
-  { service, jobs = [] }: Providers,
+  { service, operation, stopsAllMembers, jobs = [] }: Providers,
   transport: Transport,
   { steps, start }: Turn,
 ): AnnouncedScript[] {
   const script = start && service.getStartScript?.(transport);
-  const jobScripts = steps.flatMap((step) => jobs.flatMap((job) => job.listScripts?.(step) ?? []));
-  return [...steps.flatMap(({ kind }) => SCRIPTS[kind] ?? []), ...(script ? [{ script }] : []), ...jobScripts];
+  const ownScripts = steps.flatMap((step) => [operation, ...jobs].flatMap((each) => each.listScripts?.(step) ?? []));
+  const isStopped = steps.some(isMemberStop) || (start?.kind === 'restart' && start.wasRunning);
+  const stopScripts = stopsAllMembers && isStopped ? [{ script: HURRY_STOP }] : [];
+  return [
+    ...steps.flatMap(({ kind }) => SCRIPTS[kind] ?? []),
+    ...(script ? [{ script }] : []),
+    ...ownScripts,
+    ...stopScripts,
+  ];
 }
 
 export function announceSteps(context: ApplyContext, turn: Turn): void {
   const transport = context.transports.get(turn.host);
-  transport?.announce?.(listScripts(context, transport, turn));
+  const isInOutage = context.stopsAllMembers && turn.start !== undefined && turn.steps.some(isMemberStop);
+  transport?.announce?.(listScripts(context, transport, turn), isInOutage);
 }
 
 /**

@@ -22,6 +22,7 @@ import { forgetBeforeRestart, saveBeforeRestart } from '../../state/before-resta
 import type { ApplyContext } from '../options.ts';
 import { createDifferenceError } from '../verify/same-data.ts';
 import { getTransport } from './context.ts';
+import { hurryStop } from './hurry-stop.ts';
 
 /** The state that each member must come back with after its start, by member name. */
 export type Baselines = ReadonlyMap<string, Baseline>;
@@ -90,9 +91,11 @@ async function rejectMember(
   // Members that share a quorum share its revision, so a wrong revision stops all that were started.
   const hosts = differences.some(({ kind }) => kind === 'revision') ? started : [host];
   try {
-    await Promise.all(
-      hosts.map((name) => context.service.stop(getTransport(context, name), { timeoutMs: STOP_TIMEOUT_MS })),
-    );
+    const stops = hosts.map(async (name) => {
+      if (hosts === started) await hurryStop(context, name);
+      await context.service.stop(getTransport(context, name), { timeoutMs: STOP_TIMEOUT_MS });
+    });
+    await Promise.all(stops);
   } catch (thrown) {
     const outcome = t`Clients can use the wrong data until you stop etcd. ${asWizardError(thrown).message}`;
     return createDifferenceError(context, member, differences, outcome);

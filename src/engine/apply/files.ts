@@ -11,9 +11,11 @@ import type { Anchor } from '../../pki/types.ts';
 import type { ControllerState } from '../../plan/controller-state.ts';
 import type { ActionOf, Content, FileChange } from '../../plan/types.ts';
 import { getLayout } from '../../runtimes/index.ts';
+import { getStagedPath, type Layout } from '../../runtimes/layout.ts';
 import type { ApplyContext } from '../options.ts';
 import { getBackupFolder, getTransport } from './context.ts';
 import CORRECT_MODES from './correct-modes.sh';
+import { hurryStop } from './hurry-stop.ts';
 import { buildPostWriteScript } from './post-write.ts';
 import { runScript } from './run-script.ts';
 
@@ -70,9 +72,7 @@ export async function putFiles(context: ApplyContext, action: FilesAction): Prom
   const layout = getLayout(context.profile, { name: action.host, init: action.init });
   const writtenFiles = action.files.filter((file) => file.change !== 'mode');
   const toRemoteFile = (file: FileChange): RemoteFile => ({
-    // The kubelet would start the manifest at once, so it is written outside the kubelet's folder until the member is
-    // started.
-    path: file.path === layout.confFile ? (layout.stagedConfFile ?? file.path) : file.path,
+    path: action.isStaged ? getStagedPath(file.path) : getWrittenPath(layout, file),
     content: renderContent(file.content),
     mode: file.mode,
     owner: file.owner,
@@ -110,8 +110,10 @@ export async function putFiles(context: ApplyContext, action: FilesAction): Prom
   );
   if (replacesTrust) await context.state.saveUnreadTrust(action.host, true);
   // The member is stopped as late as possible, when everything is signed and ready to be sent.
-  if (action.whileStopped)
+  if (action.whileStopped) {
+    await hurryStop(context, action.host);
     await context.service.stop(transport, { timeoutMs: STOP_TIMEOUT_MS, signal: context.signal });
+  }
   const hasWrites = bundle.folders.length + bundle.files.length + bundle.versioned.length > 0;
   if (hasWrites || action.enable) {
     await putBundle(transport, bundle, { privileged: context.embedded === undefined, signal: context.signal });
@@ -131,6 +133,10 @@ export async function putFiles(context: ApplyContext, action: FilesAction): Prom
   ]);
   if (records.length > 0) await context.state.saveIssued(Object.fromEntries(records));
 }
+
+/** The kubelet would start the manifest at once, so it is written outside the kubelet's folder until the member is started. */
+const getWrittenPath = ({ confFile, stagedConfFile }: Layout, { path }: FileChange): string =>
+  path === confFile ? (stagedConfFile ?? path) : path;
 
 async function renderRevocations({ profile }: ApplyContext, { files }: FilesAction): Promise<Buffer> {
   const [list] = files.flatMap(({ content }) => (content.kind === 'revocations' ? content : []));

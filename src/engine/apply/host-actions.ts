@@ -6,11 +6,14 @@ import { quoteAll } from '../../base/quote.ts';
 import { adviseOnDisks, listSlowDisks, parseTiming } from '../../etcd/tuning.ts';
 import { putBundle } from '../../hosts/bundle.ts';
 import { measureFsync } from '../../hosts/disk.ts';
+import { isRestore } from '../../plan/allowed.ts';
+import { isMemberStop } from '../../plan/stop-member.ts';
 import type { ActionOf, TextFile } from '../../plan/types.ts';
 import { getInit } from '../../runtimes/init.ts';
 import type { ApplyContext } from '../options.ts';
 import { getBackupFolder, getTransport } from './context.ts';
 import ENSURE_USER from './ensure-user.sh';
+import { hurryStop } from './hurry-stop.ts';
 import MOVE_ASIDE from './move-aside.sh';
 import { removePackages } from './package.ts';
 import REPAIR_OWNERS from './repair-owners.sh';
@@ -26,16 +29,22 @@ const STOP_POD_TIMEOUT_MS = 60_000;
 const STOP_SERVICE_TIMEOUT_MS = 120_000;
 const REPAIR_OWNERS_TIMEOUT_MS = 120_000;
 
-/** Stops an etcd that runs on the host and does not belong to this cluster. */
-export const stopForeign = (context: ApplyContext, { host, init, service, pod }: ActionOf<'stop-foreign'>) =>
-  pod
-    ? context.service.stop(getTransport(context, host), { timeoutMs: STOP_POD_TIMEOUT_MS, signal: context.signal })
-    : runScript(context, host, getInit(init).scripts.stop, {
-        args: [service],
-        timeoutMs: STOP_SERVICE_TIMEOUT_MS,
-        step: 'stop',
-        what: t`the existing etcd (${service}) could not be stopped`,
-      });
+/** Stops an etcd that runs on the host and does not belong to this cluster, or a member for good. */
+export async function stopForeign(context: ApplyContext, action: ActionOf<'stop-foreign'>): Promise<void> {
+  const { host, init, service, pod, staysEnabled } = action;
+  if (isMemberStop(action)) await hurryStop(context, host, { isDataReplaced: isRestore(context.operation) });
+  if (pod || staysEnabled) {
+    const timeoutMs = pod ? STOP_POD_TIMEOUT_MS : STOP_SERVICE_TIMEOUT_MS;
+    context.touched.add(host);
+    return context.service.stop(getTransport(context, host), { timeoutMs, signal: context.signal });
+  }
+  return runScript(context, host, getInit(init).scripts.stop, {
+    args: [service],
+    timeoutMs: STOP_SERVICE_TIMEOUT_MS,
+    step: 'stop',
+    what: t`the existing etcd (${service}) could not be stopped`,
+  });
+}
 
 export const moveAside = (context: ApplyContext, { host, from, to }: ActionOf<'move-aside'>) =>
   runScript(context, host, MOVE_ASIDE, {

@@ -78,9 +78,13 @@ async function applyRound(context: ApplyContext, all: readonly Action[]): Promis
   const isServing = context.plan.state === 'running' || (restartsRunningMember && (await hasQuorum(context)));
   const isFirstRound = actions.every((action) => getRound(action) === 1);
   // Later rounds build on the members that the first round has started, so they keep the quorum, too.
-  if (!isServing && isFirstRound) await applyAllAtOnce(context, turns);
-  else await applyOneByOne(context, turns);
+  if (!isServing && isFirstRound) await applyAllAtOnce({ ...context, stopsAllMembers: true }, turns);
+  else await applyOneByOne({ ...context, stopsAllMembers: endsService(context) }, turns);
 }
+
+/** Whether the cluster is down although its members take turns: it is uninstalled, or has only one. */
+const endsService = ({ plan, profile, operation }: ApplyContext): boolean =>
+  plan.isUninstall === true || (profile.hosts.length === 1 && operation.formerHost === undefined);
 
 /** Applies a host's steps, up to the start of its member. */
 async function prepareHost(context: ApplyContext, turn: Turn): Promise<void> {

@@ -17,6 +17,7 @@ import type { ApplyContext } from '../options.ts';
 import { advanceLogDuring } from './advance-log.ts';
 import { type Baselines, readBaselines, watchReturn } from './comparison.ts';
 import { getTransport } from './context.ts';
+import { hurryStop } from './hurry-stop.ts';
 import { rebootHost } from './reboot.ts';
 import { keepVoters } from './voters.ts';
 
@@ -156,6 +157,7 @@ function assertVersions({ plan }: ApplyContext, actions: readonly StartAction[],
 
 async function startService(context: ApplyContext, action: StartAction, signal: AbortSignal): Promise<void> {
   const { host, kind, isFirstStart, snapshotCount, reboot } = action;
+  if (action.kind === 'restart' && action.wasRunning && !reboot) await hurryStop(context, host);
   context.touched.add(host);
   context.started?.add(host);
   const options = { restart: kind === 'restart', isFirstStart, snapshotCount, timeoutMs: START_TIMEOUT_MS, signal };

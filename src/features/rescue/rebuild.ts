@@ -21,7 +21,6 @@ import { createToken, prepareRestore } from '../snapshots/restore/run.ts';
 import { formatCommand } from './command-line.ts';
 import type { Rescue } from './context.ts';
 import type { Interrupted } from './interrupted.ts';
-import { readLeftOut } from './left-out.ts';
 import { describeLosses } from './losses.ts';
 import type { Salvage } from './salvage.ts';
 
@@ -49,8 +48,7 @@ export async function buildRebuild(rescue: Rescue, rebuild: Rebuild, converge: C
   };
   const restore = createRestore(await prepareRequest(rescue, rebuild));
   const losses = describeLosses(rebuild.salvage);
-  // Reads the data of hosts that were excluded, to show what is lost. survey.ts has already tried the other missing hosts.
-  const leftOutData = await readLeftOut(rescue, [...(options.without ?? []), ...(rebuild.interrupted?.gone ?? [])]);
+  const { leftOutData } = rebuild.salvage;
   const operation: Operation = {
     ...restore,
     plan: { ...restore.plan, leftOutData, check: (cluster) => [losses, restore.plan?.check?.(cluster)] },

@@ -14,6 +14,7 @@ import { inspectCluster } from '../../engine/scope.ts';
 import type { Transport } from '../../hosts/transport.ts';
 import { readSettings } from '../../plan/applied/outdated.ts';
 import type { RescueRecord } from '../../plan/controller-state.ts';
+import type { DataReading } from '../../plan/data-losses.ts';
 import type { Findings } from '../../plan/finding.ts';
 import { buildConnectOptions, withTransports } from '../../runner/connect-options.ts';
 import { withLastSeen } from '../../state/last-seen.ts';
@@ -28,12 +29,13 @@ import { captureSnapshot, recordMembers, reportSnapshot } from '../snapshots/fil
 import { formatCommand } from './command-line.ts';
 import type { Rescue } from './context.ts';
 import type { Interrupted } from './interrupted.ts';
+import { readLeftOut } from './left-out.ts';
 import { findNewerBackup } from './newer-backup.ts';
 import { pickOpen, type Survey, surveyHosts } from './survey.ts';
 
 type Transports = ReadonlyMap<string, Transport>;
 
-export interface Salvage {
+interface ChosenData {
   /** The chosen snapshot and where it came from. It is saved, so that an interrupted rescue can continue. */
   decisions: RescueRecord;
   /** Hosts that are left out, although their etcd may be running. */
@@ -42,6 +44,11 @@ export interface Salvage {
   findings: Findings;
   /** The snapshot that `decisions` names. The caller releases it. */
   data: DataFile;
+}
+
+export interface Salvage extends ChosenData {
+  /** The data of the hosts that were excluded, to show what is lost. survey.ts has tried the other missing hosts. */
+  leftOutData: DataReading[];
 }
 
 /** @throws WizardError */
@@ -58,13 +65,29 @@ export async function salvageData(rescue: Rescue, interrupted: Interrupted | und
   const hosts = withLastSeen(loaded.profile.hosts, await state.read()).filter(({ name }) => !without.includes(name));
   return withTransports(hosts, connect, async (transportsOrErrors) => {
     const survey = await surveyHosts(rescue, transportsOrErrors, interrupted);
-    const transports = pickOpen(transportsOrErrors);
-    if (interrupted === undefined) return readSurvivors(rescue, survey, { transports, sources: transports });
-    if (!mayHaveNewerData(survey, interrupted)) return reuseSnapshot(rescue, survey, transports, interrupted);
-    const { survivors } = interrupted;
-    const sources = new Map([...transports].filter(([name]) => survivors.includes(name)));
-    return readSurvivors(rescue, { ...survey, withData: survivors }, { transports, sources });
+    // A host that is gone takes seconds to time out, and the cluster is down meanwhile.
+    const [chosen, leftOut] = await Promise.allSettled([
+      chooseData(rescue, survey, pickOpen(transportsOrErrors), interrupted),
+      readLeftOut(rescue, without),
+    ]);
+    if (chosen.status === 'rejected') throw chosen.reason;
+    if (leftOut.status === 'fulfilled') return { ...chosen.value, leftOutData: leftOut.value };
+    await releaseData(chosen.value.data);
+    throw leftOut.reason;
   });
+}
+
+function chooseData(
+  rescue: Rescue,
+  survey: Survey,
+  transports: Transports,
+  interrupted: Interrupted | undefined,
+): Promise<ChosenData> {
+  if (interrupted === undefined) return readSurvivors(rescue, survey, { transports, sources: transports });
+  if (!mayHaveNewerData(survey, interrupted)) return reuseSnapshot(rescue, survey, transports, interrupted);
+  const { survivors } = interrupted;
+  const sources = new Map([...transports].filter(([name]) => survivors.includes(name)));
+  return readSurvivors(rescue, { ...survey, withData: survivors }, { transports, sources });
 }
 
 /** Whether the survivors can be read again, and may hold writes that the interrupted rescue's snapshot lacks. */
@@ -84,7 +107,7 @@ async function reuseSnapshot(
   { gone, answering }: Survey,
   transports: Transports,
   { begunAt: _begunAt, startsOver: _startsOver, ...earlierDecisions }: Interrupted,
-): Promise<Salvage> {
+): Promise<ChosenData> {
   const { io, loaded, options, run } = rescue;
   const request = { cluster: loaded.profile.name, passphraseFile: options.passphraseFile, questions: run.interaction };
   const report = (text: string) => run.emit({ type: 'note', text, transient: true });
@@ -124,7 +147,7 @@ async function readSurvivors(
   rescue: Rescue,
   { gone, withData, answering }: Survey,
   { transports, sources }: Record<'transports' | 'sources', Transports>,
-): Promise<Salvage> {
+): Promise<ChosenData> {
   const { io, loaded, reference, options, state, run } = rescue;
   const profile = { ...loaded.profile, hosts: loaded.profile.hosts.filter(({ name }) => sources.has(name)) };
   const snapshotRun = { ...run, profile, profileName: reference, state };

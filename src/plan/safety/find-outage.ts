@@ -3,6 +3,7 @@
 import { uniq } from 'es-toolkit/array/uniq';
 import { findListed, formatMemberId, getQuorum } from '../../etcd/members.ts';
 import { isStart, listRounds, listTurns } from '../rounds.ts';
+import { isMemberStop } from '../stop-member.ts';
 import type { Action } from '../types.ts';
 import { type ClusterView, type HostView, isRunning } from '../view.ts';
 
@@ -128,8 +129,7 @@ function stopsMember(action: Action): boolean {
     case 'restart':
       return true;
     case 'stop-foreign':
-      // This kind of action also stops the cluster's own member; only the id tells.
-      return action.id.startsWith('stop-member:');
+      return isMemberStop(action);
     case 'old-address':
       return action.stops === true;
     case 'files':

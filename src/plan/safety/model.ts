@@ -11,6 +11,7 @@ import { type EtcdMember, findListed, formatMemberId } from '../../etcd/members.
 import type { Names } from '../../pki/hostname.ts';
 import { getPresentVersion } from '../archive-actions.ts';
 import { hasAddress, listUrlHosts } from '../moves.ts';
+import { isMemberStop } from '../stop-member.ts';
 import type { Action, ActionOf } from '../types.ts';
 import { type ClusterView, type HostView, inspectFile, isRunning } from '../view.ts';
 
@@ -89,8 +90,7 @@ function getChange(member: ModelMember, action: Action): Partial<ModelMember> {
     case 'member-promote':
       return { votes: true, isUp: member.isRunning };
     case 'stop-foreign':
-      // This kind of action also stops the cluster's own member; only the id tells.
-      return action.id.startsWith('stop-member:') ? STOPPED : {};
+      return isMemberStop(action) ? STOPPED : {};
     case 'old-address':
       return action.stops ? STOPPED : assumeRepaired(member);
     // A fix that the doctor has planned.

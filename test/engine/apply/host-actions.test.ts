@@ -30,10 +30,12 @@ function prepare(answer = {}) {
 
 it('a static pod that does not stop is reported with the reason', async () => {
   const { context } = prepare({ code: 74 });
-  await expect(stopForeign(context, { host: 'pi1', pod: true } as never)).rejects.toMatchObject({
-    host: 'pi1',
-    why: expect.stringContaining('The kubelet did not stop it in time.'),
-  });
+  await expect(stopForeign(context, { id: 'stop-foreign:pi1', host: 'pi1', pod: true } as never)).rejects.toMatchObject(
+    {
+      host: 'pi1',
+      why: expect.stringContaining('The kubelet did not stop it in time.'),
+    },
+  );
 });
 
 it('data for which there is no room is reported with both sizes', async () => {

@@ -101,7 +101,7 @@ export async function record({
     .filter((name) => name !== 'controller')
     .map((name) => {
       const transport = fakeTransport(name, (script, options) => {
-        ran.get(name)?.push(describe(script, options));
+        ran.get(name)?.push(describe(script, options).replace(`| ${members.ports.get(name)} |`, '| PORT |'));
         if (options.label === fails) return { code: 1, stderr: 'mv: Input/output error\n' };
         return {};
       });

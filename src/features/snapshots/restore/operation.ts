@@ -16,6 +16,7 @@ import type { ActionOf, Plan } from '../../../plan/types.ts';
 import type { Difference } from '../../../profile/differences.ts';
 import { isAddress, isDataFolder, ownFields } from '../../../profile/owned-fields.ts';
 import { getLayout } from '../../../runtimes/index.ts';
+import { getStagedPath } from '../../../runtimes/layout.ts';
 import { forgetHighestRevision } from '../../../state/highest-revision.ts';
 import { forgetImportedKey } from '../../../state/kits.ts';
 import { recordLostHosts } from '../../../state/lost-hosts.ts';
@@ -81,6 +82,7 @@ export const createRestore = (restore: RestoreRequest): Operation => ({
     'snapshot-restore': (context, action) => restoreData(context, action, restore),
     'snapshot-place': placeData,
   },
+  listScripts: ({ kind }) => (kind === 'snapshot-place' ? [{ script: PLACE_DATA }] : []),
   begin: ({ state }) => state.saveRestore(restore),
   async beforeRound(context, round) {
     // A plan that only installs packages or requests certificates does not touch data.
@@ -156,10 +158,10 @@ async function restoreData(
 
 const placeData = (
   context: ApplyContext,
-  { host, folder, dataDir, walDir = '' }: ActionOf<'snapshot-place'>,
+  { host, folder, dataDir, walDir = '', stagedFiles = [] }: ActionOf<'snapshot-place'>,
 ): Promise<void> =>
   runScript(context, host, PLACE_DATA, {
-    args: [folder, dataDir, walDir],
+    args: [folder, dataDir, walDir, ...stagedFiles.flatMap((path) => [getStagedPath(path), path])],
     timeoutMs: MOVE_MS,
     step: t`swap in the new data`,
     what: t`the new data could not be moved to ${dataDir}`,
