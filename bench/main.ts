@@ -21,6 +21,7 @@ import { slips } from './slips.ts';
 import { ctrlC } from './width/ctrl-c.ts';
 import { keyBrowser } from './width/key-browser.ts';
 import { openScreens } from './width/open-screens.ts';
+import { outageOfOne, outageOfRescue, outageOfThree } from './width/outage.ts';
 import { readers } from './width/readers.ts';
 import { renewal } from './width/renewal.ts';
 import { snapshots } from './width/snapshots.ts';
@@ -60,6 +61,9 @@ const PARTS: Record<string, Part> = {
   renewal: { section: 'width', needsLab: true, measure: () => renewal(3) },
   'key-browser': { section: 'width', needsLab: true, measure: () => keyBrowser(5, 100_000) },
   snapshots: { section: 'width', needsLab: true, measure: snapshots },
+  'outage-three': { section: 'width', needsLab: true, measure: outageOfThree },
+  'outage-one': { section: 'width', needsLab: true, measure: outageOfOne },
+  'outage-rescue': { section: 'width', needsLab: true, measure: outageOfRescue },
   clients: { measure: clients },
   slips: { measure: slips },
   heap: { section: 'width', needsLab: true, measure: openScreens },

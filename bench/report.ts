@@ -16,12 +16,12 @@ export interface Run {
 }
 
 /** Runs the contestants in turn, so that other load on the machine affects all of them alike. */
-export async function alternate<Name extends string>(
+export async function alternate<Name extends string, Result extends Run>(
   runs: number,
-  contestants: Record<Name, () => Promise<Run>>,
-): Promise<Record<Name, Run[]>> {
+  contestants: Record<Name, () => Promise<Result>>,
+): Promise<Record<Name, Result[]>> {
   const names = Object.keys(contestants) as Name[];
-  const times = Object.fromEntries(names.map((name) => [name, [] as Run[]])) as Record<Name, Run[]>;
+  const times = Object.fromEntries(names.map((name) => [name, [] as Result[]])) as Record<Name, Result[]>;
   for (let run = 0; run < runs; run += 1) for (const name of names) times[name].push(await contestants[name]());
   return times;
 }
