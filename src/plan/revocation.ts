@@ -199,6 +199,21 @@ function listSerialsOnMissedHosts(cluster: ClusterView): string[] {
     .filter((serial) => !isListed(serial));
 }
 
+/**
+ * etcd checks only new connections, so an open watch outlives its certificate. That is tolerated only for a host that
+ * leaves, as long as its client's rights do not grow: a member change must not need a restart.
+ */
+function mustLoseConnections(cluster: ClusterView, { hasLeft, client }: RevokedCertificate): boolean {
+  const { observed, profile } = cluster.input;
+  const liftsLimits = observed?.users !== undefined && isManaged(observed.users) && !hasLimitedClients(profile);
+  const isRemovedClient =
+    client !== undefined &&
+    profile.certificates.clients.every(({ commonName }) => commonName !== client) &&
+    // A member's own client certificate is logged under the member's name.
+    listRevoked(cluster).every(({ member }) => member !== client);
+  return !hasLeft || liftsLimits || isRemovedClient;
+}
+
 /** Writes the CRL, unless the host already has one with the same serial numbers. */
 export function planRevocationList(cluster: ClusterView, { layout, facts }: HostView): FileChange[] {
   const { revoked, ports } = getRevocations(cluster);
@@ -212,10 +227,7 @@ export function planRevocationList(cluster: ClusterView, { layout, facts }: Host
   const content = { kind: 'revocations' as const, revoked };
   if (file === undefined) return [{ path, content, ...ownerAndMode, change: 'create' }];
   if (missing.length === 0 && serialsOnHost?.length === revoked.length) return [];
-  // etcd checks only new connections. Open ones must end if a key was stolen, or if they would gain access to all keys.
-  const { observed, profile } = cluster.input;
-  const liftsLimits = observed?.users !== undefined && isManaged(observed.users) && !hasLimitedClients(profile);
-  const closesConnections = missing.some(({ hasLeft }) => !hasLeft || liftsLimits);
+  const closesConnections = missing.some((each) => mustLoseConnections(cluster, each));
   const reason =
     missing.length > 0
       ? t`is missing ${formatCount(missing.length, 'revoked certificate')}`

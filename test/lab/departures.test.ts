@@ -1,9 +1,10 @@
 /** Whatever leaves the profile is refused, and everything that stays still connects. etcdctl is the judge. */
 import { cp, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { etcdBinaries } from '../setup/etcd.ts';
+import { start } from '../setup/process.ts';
 import { OwnersCa } from './choices/owners-ca.ts';
 import type { Host } from './host.ts';
 import { Lab } from './lab.ts';
@@ -47,13 +48,27 @@ async function copyPair(host: Host, stem: string): Promise<string[]> {
 const copyMemberPairs = (host: Host) =>
   Promise.all(['client', 'server'].map((role) => copyPair(host, `/etc/etcd/ssl/${role}`)));
 
+async function etcdctl(host: Host, [cert, key]: string[], ...args: string[]): Promise<[string, string[]]> {
+  const tls = [`--cacert=${STATE}/ca.pem`, `--cert=${cert}`, `--key=${key}`];
+  return [(await etcdBinaries('3.5')).etcdctl, [`--endpoints=https://${host.address}:2379`, ...tls, ...args]];
+}
+
+/** Watches from the first revision until the test ends. @returns a reader of what has arrived */
+async function startWatch(host: Host, pair: string[]): Promise<() => string> {
+  const command = await etcdctl(host, pair, 'watch', '--rev=1', '/app/watched');
+  const { child } = start(...lab.controller.command(...command), { cwd: lab.controller.home, timeoutMs: timeout });
+  onTestFinished(() => void child.kill());
+  let output = '';
+  child.stdout?.on('data', (chunk) => {
+    output += chunk;
+  });
+  return () => output;
+}
+
 /** etcd answers this for any certificate that it accepts, also for one without a user. */
 async function expectAccess(hosts: readonly Host[], pairs: readonly string[][], isAccepted: boolean): Promise<void> {
-  const { etcdctl } = await etcdBinaries('3.5');
-  const ask = async (host: Host, [cert, key]: string[]) => {
-    const tls = [`--cacert=${STATE}/ca.pem`, `--cert=${cert}`, `--key=${key}`];
-    const args = [`--endpoints=https://${host.address}:2379`, ...tls, 'get', '/app/x'];
-    const { code, stderr } = await lab.controller.exec(etcdctl, args);
+  const ask = async (host: Host, pair: string[]) => {
+    const { code, stderr } = await lab.controller.exec(...(await etcdctl(host, pair, 'get', '/app/x')));
     return code === 0 || stderr.includes('etcdserver:');
   };
   const answers = await Promise.all(hosts.flatMap((host) => pairs.map((pair) => ask(host, pair))));
@@ -97,18 +112,25 @@ describe.each([
     ca = undefined;
   });
 
-  it('a removed client is refused without a restart', async () => {
-    const processes = await listProcesses(members);
+  it('a removed client is refused, and its open watch gets no later write', async () => {
     const laptop = await removeClient('laptop');
     await expectAccess(members, [laptop], true);
+    const readWatches = await Promise.all([laptop, ROOT].map((pair) => startWatch(lab.host(0), pair)));
+    const writeAndAwait = async (value: string, watches: typeof readWatches) => {
+      await lab.controller.exec(...(await etcdctl(lab.host(0), ROOT, 'put', '/app/watched', value)));
+      for (const read of watches) await expect.poll(read, { timeout: 120_000 }).toContain(value);
+    };
+    await writeAndAwait('before', readWatches);
     await run('replay homelab');
     await expectAccess(members, [laptop], false);
-    expect(await listProcesses(members)).toEqual(processes);
+    await writeAndAwait('afterward', readWatches.slice(1));
+    expect(readWatches[0]?.()).not.toContain('afterward');
   });
 
   it('a disconnected program is refused, and still connects from its other host', async () => {
     await run('handoff k3s homelab --hosts pi1,pi2 --no-check');
     const dropped = await copyPair(lab.host(1), `${K3S}/client`);
+    const processes = await listProcesses(members);
     if (choice === 'offline') {
       await lab.run('handoff k3s homelab --disconnect pi2 --yes'.split(' '));
       await expectAccess(members, [await copyPair(lab.host(0), `${K3S}/client`)], true);
@@ -116,6 +138,7 @@ describe.each([
     } else await run('handoff k3s homelab --disconnect pi2');
     await expectAccess(members, [dropped], false);
     await expectAccess(members, [await copyPair(lab.host(0), `${K3S}/client`), ROOT], true);
+    expect(await listProcesses(members)).toEqual(processes);
   });
 
   it('a replaced member is refused, also with the certificates that it had before a renewal', async () => {

@@ -27,12 +27,12 @@ async function addClient(fields = ''): Promise<string> {
   return inspectCertificate((await cluster.state.read()).clients.app ?? '').serial;
 }
 
-it('revokes a removed client without a restart, and gives it a new certificate when it returns', async () => {
+it('revokes a removed client, closes its connections, and gives it a new certificate when it returns', async () => {
   const serial = await addClient();
   await cluster.configure();
   await cluster.expectRun('plan lab --json', 2, '"access-revoked"');
   expect((await cluster.state.read()).resolved?.revoked).toBeUndefined();
-  expect(await run('replay lab')).not.toContain(RESTART);
+  await run('replay lab', 0, RESTART);
   expect(listRevoked('pi2')).toEqual([serial]);
   expect(await addClient()).not.toBe(serial);
 });
