@@ -44,8 +44,10 @@ send() {
   case $service in
     ntfy) printf '{"topic":"%s","title":"%s","message":"%s"}' "$topic" "$subject" "$text" ;;
     matrix) printf '{"msgtype":"m.text","body":"%s\\n%s"}' "$subject" "$text" ;;
-    # Slack and its kind read text, Discord reads content.
-    webhook) printf '{"cluster":"%s","title":"%s","text":"%s","content":"%s"}' "$cluster" "$subject" "$subject\\n$text" "$subject\\n$text" ;;
+    # Slack and its kind read text, Discord reads content, and Gotify reads message.
+    webhook)
+      text="$subject\\n$text"
+      printf '{"cluster":"%s","title":"%s","text":"%s","content":"%s","message":"%s"}' "$cluster" "$subject" "$text" "$text" "$text" ;;
     mail)
       printf 'From: %s\nTo: %s\nDate: %s\nMessage-ID: <%s.%s@%s>\nSubject: =?UTF-8?B?%s?=\n' "$from" "$to" \
         "$(date '+%a, %d %b %Y %H:%M:%S %z')" "$now" $$ "$me.$cluster" "$(printf %s "$title" | base64 | tr -d '\n')"

@@ -12,13 +12,14 @@ const hasPrograms = (await run('sh', ['-c', 'command -v curl && command -v opens
 describe.skipIf(!hasPrograms)('a webhook', () => {
   let server: Server;
   let seen: string[] = [];
-  /** As Discord and Slack document their incoming webhooks. */
+  /** Fakes of Discord, Slack and Gotify, as they document their incoming webhooks. */
   const answer = (path: string, type: string | undefined, body: string): [status: number, text: string] => {
     if (type !== 'application/json') return [400, 'invalid_payload'];
-    const { content = '', text: message = '' } = JSON.parse(body) as { content?: string; text?: string };
+    const { content, message, ...fields }: Record<string, string | undefined> = JSON.parse(body);
     if (path === '/api/webhooks/1/token')
       return content && content.length <= 2000 ? [204, ''] : [400, '{"code": 50035}'];
-    if (path === '/services/T0/B0/token') return message ? [200, 'ok'] : [400, 'no_text'];
+    if (path === '/services/T0/B0/token') return fields.text ? [200, 'ok'] : [400, 'no_text'];
+    if (path === '/message?token=app') return message ? [200, '{}'] : [400, '{"errorCode": 400}'];
     return [path === '/moved/token' ? 308 : 404, ''];
   };
   beforeAll(async () => {
@@ -37,9 +38,10 @@ describe.skipIf(!hasPrograms)('a webhook', () => {
   it.each([
     ['/api/webhooks/1/token', 204],
     ['/services/T0/B0/token', 200],
+    ['/message?token=app', 200],
     ['/services/T0/B0/wrong', 404],
     ['/moved/token', 308],
-  ])('of Discord or Slack at %s answers %i', async (path, status) => {
+  ])('of Discord, Slack or Gotify at %s answers %i', async (path, status) => {
     await setUp('webhook');
     seen = [];
     const { port } = server.address() as AddressInfo;
