@@ -39,7 +39,9 @@ for (const npmVersion of NPM_VERSIONS) {
       await type(line.replace(/https:\S+/, pathToFileURL(checkout).href));
       if (!isLinked) {
         await rm(clone, { recursive: true });
-        expect(await readdir(join(prefix, 'lib/node_modules/etcd-wizard'))).not.toContain('node_modules');
+        const installed = await readdir(join(prefix, 'lib/node_modules/etcd-wizard'), { recursive: true });
+        expect(installed).toContain('docs/install.md');
+        expect(installed.filter((path) => /node_modules|architecture|recipes|testing\.md/.test(path))).toEqual([]);
       }
       expect(await type('etcd-wizard --version', prefix)).toBe(`${version}\n`);
       // Loads further parts of the bundle.
