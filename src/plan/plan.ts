@@ -195,9 +195,7 @@ function buildPlan(input: PlanInput, cluster: ClusterView, operation: OperationP
       awaitedCertificates && noteWaiting(cluster, awaitedCertificates, actions),
     ]),
     // A round begins when the earlier ones are done and the cluster is healthy. Most plans have only round 1.
-    actions: [...planRaftSnapshot(cluster, orderRestarts(cluster), actions), ...actions].toSorted(
-      (a, b) => (a.round ?? 1) - (b.round ?? 1),
-    ),
+    actions: [...planRaftSnapshot(cluster, actions), ...actions].toSorted((a, b) => (a.round ?? 1) - (b.round ?? 1)),
     ...(awaitedCertificates && { waiting: awaitedCertificates }),
     ...(isRenewal(input) && { renewal: true as const }),
   };

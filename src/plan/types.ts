@@ -242,8 +242,6 @@ interface Start {
   isFirstStart?: true;
   /** etcd's version that the member has to run afterwards; absent if its version does not change. */
   version?: string;
-  /** The member runs with this `snapshot-count` until its next start. */
-  snapshotCount?: number;
   /** The member is restarted by a reboot of its host. The action's `commands` do that. */
   reboot?: Reboot | undefined;
 }

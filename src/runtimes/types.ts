@@ -182,8 +182,6 @@ export interface Command {
 export interface ServiceManager {
   name: string;
   start(verb: 'start' | 'restart', seconds: string, isFirstStart?: boolean): Command;
-  /** Restarts with a `snapshot-count` that lasts until the next start. Absent where that would change the member's files. */
-  restartWithCount?(count: number): Command;
   stop(seconds: string): Command;
   show: Command;
   /** Summarizes the output of `show` in one line. If absent, its first line is used. */

@@ -159,8 +159,8 @@ export const listScripts = (cluster: Cluster, { start, note }: Members): FakeScr
       return file ? { stdout: file.bytes ?? file.text } : { code: 1 };
     },
   ],
-  // The Raft snapshot is newer than any log entry of a fake.
-  ['ls "$1"/*.snap', () => '0000000000000002-00000000ffffffff.snap\n'],
+  // Each listing has a newer Raft snapshot.
+  ['ls "$1"/*.snap', () => `${performance.now()}.snap\n`],
   [READ_NEWEST_SNAPSHOT, () => ({ code: 1 })],
   ['starts_at_boot', () => undefined],
   ['journalctl', () => undefined],

@@ -1,6 +1,6 @@
 /**
  * Makes members write a Raft snapshot. etcd has no request for one, but writes it after `snapshot-count` log entries.
- * So this sends empty requests until it has. plan/raft-snapshot.ts lowers the count first where it can.
+ * So this sends that many empty requests, which needs no restart, unlike a lower count.
  */
 import { posix } from 'node:path';
 import { WizardError } from '../../base/errors.ts';
@@ -34,6 +34,8 @@ export async function forceRaftSnapshot(
 ): Promise<void> {
   const { signal, emit, profile, profileArg } = context;
   const [host = ''] = members;
+  const listFiles = async (name: string) => `${(await inspectRaftSnapshots(context, name, 'ls "$1"/*.snap')).stdout}`;
+  const filesBefore = await Promise.all(members.map(listFiles));
   const count = Number(profile.etcd.extraArgs['snapshot-count']) || DEFAULT_COUNTS[version];
   const createError = (why: string, cause?: unknown) =>
     new WizardError('proof', t`The members did not write a Raft snapshot.`, {
@@ -43,24 +45,15 @@ export async function forceRaftSnapshot(
     });
   // A member may run with another count than the profile's, and a follower may lag behind.
   const maxRequests = Math.max(count, DEFAULT_COUNTS['3.5']) + 4 * REQUESTS_PER_CHECK;
-  const explain = (thrown: unknown): never => {
-    throw thrown instanceof EndpointError ? createError(`${thrown.message}.`, thrown) : thrown;
-  };
-  const { raftIndex } = await changeCluster(target, (client) => client.status(), { signal }).catch(explain);
-  for (let sent = REQUESTS_PER_CHECK; sent <= maxRequests; sent += REQUESTS_PER_CHECK) {
-    await sendEmptyRequests(target, signal).catch(explain);
-    const indexes = await Promise.all(members.map((name) => readSnapshotIndex(context, name)));
-    if (indexes.every((index) => index > raftIndex)) return;
+  for (let sent = 0; sent < maxRequests; sent += REQUESTS_PER_CHECK) {
     emit({ type: 'waiting', host, reason: t`Raft snapshot: ${sent} of about ${count} empty requests sent` });
+    await sendEmptyRequests(target, signal).catch((thrown: unknown) => {
+      throw thrown instanceof EndpointError ? createError(`${thrown.message}.`, thrown) : thrown;
+    });
+    const files = await Promise.all(members.map(listFiles));
+    if (files.every((list, index) => list !== '' && list !== filesBefore[index])) return;
   }
   throw createError(t`${maxRequests} empty requests were sent.`);
-}
-
-/** The last log entry that the member's newest snapshot covers; 0 without one. The files are named TERM-INDEX.snap. */
-async function readSnapshotIndex(context: ApplyContext, name: string): Promise<number> {
-  const { stdout } = await inspectRaftSnapshots(context, name, 'ls "$1"/*.snap');
-  const indexes = [...`${stdout}`.matchAll(/-([0-9a-f]{16})\.snap$/gm)].map(([, index]) => Number(`0x${index}`));
-  return indexes.at(-1) ?? 0;
 }
 
 /** Listing the alarms passes through the log, changes nothing, and works during any alarm. */

@@ -15,13 +15,7 @@ export interface ServiceControl {
    */
   start(
     transport: Transport,
-    options: {
-      restart: boolean;
-      isFirstStart?: boolean;
-      snapshotCount?: number;
-      timeoutMs: number;
-      signal?: AbortSignal;
-    },
+    options: { restart: boolean; isFirstStart?: boolean; timeoutMs: number; signal?: AbortSignal },
   ): Promise<void>;
   /** The script of a start or restart, so that it can share a sudo call with the scripts before it. */
   getStartScript?(transport: Transport): string;
@@ -89,15 +83,11 @@ export function createServiceControl(
 
   const control: ServiceControl = {
     async start(transport, options) {
-      const { name, start, restartWithCount, progress, reasons } = findManager(transport);
+      const { name, start, progress, reasons } = findManager(transport);
       const startEnded = new AbortController();
       // A start command that prints no progress of its own is accompanied by polls of the state.
       const watching = progress ? undefined : watch(transport, name, startEnded.signal);
-      const { restart, snapshotCount, timeoutMs, isFirstStart } = options;
-      const command =
-        snapshotCount && restartWithCount
-          ? restartWithCount(snapshotCount)
-          : start(restart ? 'restart' : 'start', toSeconds(timeoutMs), isFirstStart);
+      const command = start(options.restart ? 'restart' : 'start', toSeconds(options.timeoutMs), options.isFirstStart);
       try {
         const { code, stderr } = await run(transport, command, options, progress);
         if (code === 0) return;

@@ -6,7 +6,6 @@ import type { Layout } from '../layout.ts';
 import { listFirstStartFolders } from '../start-check/index.ts';
 import type { ServiceManager } from '../types.ts';
 import startTemplate from './start.sh';
-import startWithCountTemplate from './start-with-count.sh';
 
 /**
  * A drop-in that makes systemd refuse to start or stop the member while a package is installed. A killed installation
@@ -16,7 +15,6 @@ export const REFUSAL = '/run/systemd/system/etcd.service.d/etcd-wizard-installs.
 
 /** `start` blocks until the unit is active. With Type=notify etcd reports that once it has joined its cluster. */
 const START = fillScript(startTemplate, { REFUSAL });
-const START_WITH_COUNT = fillScript(startWithCountTemplate, { REFUSAL });
 const STOP = 'exec systemctl stop -- "$1"';
 const SHOW = 'exec systemctl show -p ActiveState -p SubState -p Result -p NRestarts -p ExecMainStatus -- "$1"';
 const LOGS = 'exec journalctl --no-pager -o cat -n "$2" -u "$1"';
@@ -29,11 +27,6 @@ export function createSystemdManager(layout: Pick<Layout, 'serviceName' | 'dataD
       script: START,
       args: [verb, unit, ...(isFirstStart ? listFirstStartFolders(layout) : [])],
       label: `systemctl ${verb} ${unit}`,
-    }),
-    restartWithCount: (count) => ({
-      script: START_WITH_COUNT,
-      args: ['restart', unit, String(count)],
-      label: `systemctl restart ${unit}`,
     }),
     stop: () => ({ script: STOP, args: [unit], label: `systemctl stop ${unit}` }),
     show: { script: SHOW, args: [unit], label: `systemctl show ${unit}` },

@@ -51,18 +51,6 @@ it.each([
   expect(events).toEqual(expected);
 });
 
-it('waits for a Raft snapshot that is newer than the log was before', async () => {
-  arrange('3.6.18', { now: 1, forced: 3 });
-  const { answer } = cluster.hosts.pi2;
-  let listings = 0;
-  cluster.hosts.pi2.answer = (request) => {
-    const isFirstListing = request.script.includes('ls "$1"/*.snap') && ++listings === 1;
-    return isFirstListing ? { stdout: '0000000000000002-0000000000000000.snap\n' } : answer(request);
-  };
-  await cluster.expectRun('restart lab --yes', 0, 'Restarted 3 members');
-  expect(listings).toBe(2);
-});
-
 const RESTORE = 'etcd-wizard snapshot restore lab FILE --over lab';
 
 it('does not restart a member that already runs with the wrong voters', async () => {
