@@ -57,6 +57,17 @@ export function withFilledCluster<T>(
   });
 }
 
+/** The longest step of this kind, in the output of a run with `--json`. */
+export function timeStep({ stdout }: Result, kind: string): Run {
+  const events: { kind?: string; elapsedMs?: number }[] = stdout
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line));
+  const times = events.flatMap((event) => (event.kind === kind ? (event.elapsedMs ?? []) : []));
+  if (times.length === 0) throw new Error(`the run had no step "${kind}"`);
+  return { elapsedMs: Math.max(...times) };
+}
+
 function createFiller({ lab, exec }: Setup, etcdctl: readonly string[]): FilledCluster['fillTo'] {
   let count = 0;
   const readMegabytes = async () => {

@@ -44,6 +44,6 @@ export async function readers(folder: string): Promise<Row[]> {
   const buildFile = (rows: number) => buildPatroniFile(server.port, rows);
   return [
     ...(await measure('`doctor --explain` of a retry loop', '--explain-file', 'retry.log', 200, buildLog)),
-    ...(await measure('`doctor --client` of a YAML file', '--client', 'patroni.yml', 3000, buildFile)),
+    ...(await measure('`doctor --client` of a YAML file', '--client', 'patroni.yml', 1000, buildFile)),
   ];
 }

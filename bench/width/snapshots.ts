@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { CLI } from '../../test/lab/cli.ts';
 import { Pty } from '../pty.ts';
 import { alternate, type Row, type Run, ratioRow } from '../report.ts';
-import { type FilledCluster, withFilledCluster } from './filled-cluster.ts';
+import { type FilledCluster, timeStep, withFilledCluster } from './filled-cluster.ts';
 import { limitedMemoryRow } from './memory-limit.ts';
 import { featureRows, type Timing } from './rows.ts';
 
@@ -67,12 +67,7 @@ function measureFiles(cluster: FilledCluster, runs: number) {
 async function measureDrill(cluster: FilledCluster) {
   const plainTests = [await cluster.onHosts(TEST_ON_HOST)];
   const drill = await measureWizard(cluster, ['drill', 'homelab', '--json'], '"verified":true');
-  const events: { kind?: string; elapsedMs?: number }[] = drill.stdout
-    .trim()
-    .split('\n')
-    .map((line) => JSON.parse(line));
-  const times = events.flatMap(({ kind, elapsedMs }) => (kind === 'drill-restore' ? (elapsedMs ?? []) : []));
-  return { drill: [drill], tests: [{ elapsedMs: Math.max(...times) }], plainTests };
+  return { drill: [drill], tests: [timeStep(drill, 'drill-restore')], plainTests };
 }
 
 function measureRestores(cluster: FilledCluster, runs: number) {

@@ -4,7 +4,7 @@ import { release } from '../../test/setup/release.ts';
 import { type Row, type Run, ratioRow, timeRow } from '../report.ts';
 import { applySettings } from './apply-settings.ts';
 import { timeInDashboard } from './dashboard.ts';
-import { type FilledCluster, withFilledCluster } from './filled-cluster.ts';
+import { type FilledCluster, timeStep, withFilledCluster } from './filled-cluster.ts';
 import { featureRows } from './rows.ts';
 import { runByHand } from './upkeep-by-hand.ts';
 
@@ -46,7 +46,7 @@ async function deleteKeys(cluster: FilledCluster, prefix: string): Promise<void>
 async function measureWizard(cluster: FilledCluster, megabytes: number) {
   const { lab, measure, fillTo } = cluster;
   await fillTo(megabytes);
-  const upgrade = await measure('upgrade', 'homelab', '--to', (await release('3.6')).version);
+  const upgrade = await measure('upgrade', 'homelab', '--to', (await release('3.6')).version, '--json');
   await sleep(CONNECTED_MS);
   const add = await measure('member', 'add', 'homelab', 'pi4', '--address', lab.host(3).address);
   await tightenQuota(cluster);
@@ -103,17 +103,18 @@ export async function upkeep(usualMb: number): Promise<Row[]> {
     });
     return featureRows(feature, tool, toTiming(usual), toTiming(tenfold));
   };
-  const unsafeRow = (job: 'upgrade' | 'add') =>
-    ratioRow(
-      `… with ${usual.size}, against that script without its Raft snapshot`,
-      [usual.wizard[job]],
-      usual.byHand[job].slice(0, 1),
-    );
+  const requestRows = [usual, tenfold].flatMap(({ size, wizard, byHand }) => {
+    const requests = timeStep(wizard.upgrade, 'raft-snapshot');
+    const rest = { elapsedMs: wizard.upgrade.elapsedMs - requests.elapsedMs };
+    return [
+      timeRow(`… floor, ${size}: the 100,000 requests that cause a Raft snapshot`, [requests]),
+      ratioRow('… without them, against that script without its extra restarts', [rest], byHand.upgrade.slice(0, 1), 2),
+    ];
+  });
   return [
     ...listRows('upgrade', '`upgrade` from 3.5 to 3.6', 'a rolling upgrade by hand'),
-    unsafeRow('upgrade'),
+    ...requestRows,
     ...listRows('add', '`member add`', 'a by-hand script'),
-    unsafeRow('add'),
     ...listRows('defrag', '`defrag`', '`etcdctl defrag --cluster`'),
     timeRow(`… in the app, ${usual.size}`, usual.app),
     ratioRow('… against `etcdctl defrag --cluster`', usual.app, usual.byHand.defrag, 2),
