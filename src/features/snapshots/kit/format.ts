@@ -36,7 +36,7 @@ export async function writeKit(
     { name: SNAPSHOT, size, read: () => readFileParts(snapshot) },
   ];
   return Spool.fill(target, size, async (spool) => {
-    for await (const part of encrypt(streamTar(entries), passphrase)) {
+    for await (const part of await encrypt(streamTar(entries), passphrase)) {
       signal.throwIfAborted();
       spool.write(part);
     }
@@ -78,7 +78,7 @@ export async function readKit(
   let hasSnapshot = false;
   let smallBytes = 0;
   try {
-    for await (const { name, size, parts } of readTar(decrypt(readFileParts(path), key))) {
+    for await (const { name, size, parts } of readTar(await decrypt(readFileParts(path), key))) {
       if (name === SNAPSHOT && !hasSnapshot) {
         hasSnapshot = true;
         for await (const part of parts) {
