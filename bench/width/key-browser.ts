@@ -3,7 +3,7 @@ import { hash, randomUUID } from 'node:crypto';
 import { alternate, type Row, timeRow } from '../report.ts';
 import { timeInDashboard } from './dashboard.ts';
 import { type FilledCluster, withFilledCluster } from './filled-cluster.ts';
-import { featureRows } from './rows.ts';
+import { featureRows, floorRow } from './rows.ts';
 
 /** etcd allows 128 operations on each path through nested transactions. */
 const BRANCHES = 50;
@@ -60,13 +60,17 @@ export const keyBrowser = (runs: number, usualCount: number): Promise<Row[]> =>
     const listRows = (feature: string, tool: string, job: 'page' | 'filter' | 'app') => {
       const baseline = job === 'filter' ? 'plainFilter' : 'plainPage';
       const toTiming = (times: typeof usual) => ({ size: times.size, wizard: times[job], plain: times[baseline] });
-      return featureRows(feature, tool, toTiming(usual), toTiming(tenfold));
+      const floor = floorRow(
+        `${usual.size}: the wizard’s start and that command`,
+        [usual.start, usual[baseline]],
+        usual[baseline],
+      );
+      return [...featureRows(feature, tool, toTiming(usual), toTiming(tenfold)), ...(job === 'app' ? [] : [floor])];
     };
     return [
       ...listRows('`keys`, the first page', '`etcdctl get --keys-only --limit`', 'page'),
       ...listRows('`keys --filter`', 'that command with grep', 'filter'),
       ...listRows('`/` in the app', '`etcdctl get --keys-only --limit`', 'app'),
       timeRow(`baseline: that command, ${usual.size}`, usual.plainPage),
-      timeRow('floor: the wizard’s start (`--version`)', usual.start),
     ];
   });

@@ -5,6 +5,7 @@ import { alternate, type Row, type Run, ratioRow, timeRow } from '../report.ts';
 import { saveCheckpoint } from './checkpoint.ts';
 import { closedRow, type Gap, gapRows, measureGap } from './client-gap.ts';
 import { type FilledCluster, withFilledCluster } from './filled-cluster.ts';
+import { floorRow } from './rows.ts';
 
 const BY_HAND = fileURLToPath(new URL('../../bench/width/outage-by-hand.sh', import.meta.url));
 const MEGABYTES = 30;
@@ -97,11 +98,17 @@ export const outageOfRescue = (): Promise<Row[]> =>
     await cluster.fillTo(MEGABYTES);
     const reset = await saveCheckpoint(cluster);
     await Promise.all([second.kill(), third.kill()]);
-    const measure = (work: () => Promise<unknown>) => async (): Promise<Gap & { write: Run }> => {
+    const loseQuorum = async () => {
       await second.boot();
       await second.settled();
       await reset([survivor, second]);
       await second.kill();
+    };
+    const rescue = ['rescue', 'homelab', '--without', second.name, '--without', third.name];
+    await loseQuorum();
+    const checks = await cluster.wizard([...rescue, '--dry-run'], 2);
+    const measure = (work: () => Promise<unknown>) => async (): Promise<Gap & { write: Run }> => {
+      await loseQuorum();
       const { promise: ended, resolve } = Promise.withResolvers<unknown>();
       const [read, write] = await Promise.all([
         measureGap(cluster, 'get', () => ended),
@@ -110,7 +117,7 @@ export const outageOfRescue = (): Promise<Row[]> =>
       return { ...read, write };
     };
     const gaps = await alternate(3, {
-      wizard: measure(() => cluster.measure('rescue', 'homelab', '--without', second.name, '--without', third.name)),
+      wizard: measure(() => cluster.measure(...rescue)),
       script: measure(() => byHand(cluster, 'rescue', `${survivor.name}=${survivor.address}`)),
     });
     const [wizard, script] = [gaps.wizard.map(({ write }) => write), gaps.script.map(({ write }) => write)];
@@ -120,5 +127,6 @@ export const outageOfRescue = (): Promise<Row[]> =>
       timeRow('baseline: rescue by hand, from the command to the first write', script),
       timeRow('**rescue**, from the command to the first write', wizard),
       ratioRow('… against the by-hand script', wizard, script, 1.25),
+      floorRow('`--dry-run`: waiting for the lost hosts, and reading the survivor', [[checks]], script),
     ];
   });

@@ -1,8 +1,8 @@
 /** `certs renew --all` on three members, against cfssl and ssh. */
-import { alternate, type Row, timeRow } from '../report.ts';
+import { alternate, type Row } from '../report.ts';
 import { applySettings } from './apply-settings.ts';
 import { withFilledCluster } from './filled-cluster.ts';
-import { featureRows } from './rows.ts';
+import { featureRows, floorRow } from './rows.ts';
 import { runByHand } from './upkeep-by-hand.ts';
 
 export const renewal = (runs: number): Promise<Row[]> =>
@@ -24,7 +24,10 @@ export const renewal = (runs: number): Promise<Row[]> =>
     const [usual, tenfold] = [await measureSize(5), await measureSize(50)];
     return [
       ...featureRows('`certs renew --all`', 'cfssl and ssh', usual, tenfold),
-      timeRow(`baseline: cfssl and ssh, ${usual.size}`, usual.plain),
-      timeRow('floor: `certs renew` with nothing due, which only logs in and checks the hosts', usual.check),
+      floorRow(
+        `${usual.size}: that script, and \`certs renew\` with nothing due`,
+        [usual.plain, usual.check],
+        usual.plain,
+      ),
     ];
   });

@@ -1,5 +1,5 @@
 /** The rows and bars of a feature that is timed at two sizes. */
-import { limitRow, type Row, type Run, ratioRow, timeRow } from '../report.ts';
+import { factorRow, getRatio, limitRow, type Row, type Run, ratioRow, timeRow } from '../report.ts';
 
 /** The free memory that the manual asks for. */
 export const MAX_MB = 400;
@@ -23,3 +23,10 @@ export function featureRows(feature: string, tool: string, usual: Timing, tenfol
     ...(peaks.length > 0 ? [limitRow('… peak memory', Math.max(...peaks), MAX_MB, 'MB')] : []),
   ];
 }
+
+/** The ratio that these parts alone would have, one after another. */
+export const floorRow = (what: string, parts: readonly (readonly Run[])[], plain: readonly Run[]): Row =>
+  factorRow(
+    `… floor, ${what}`,
+    parts.reduce((total, runs) => total + getRatio(runs, plain), 0),
+  );

@@ -4,10 +4,10 @@ import { delimiter, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { CLI } from '../../test/lab/cli.ts';
 import { Pty } from '../pty.ts';
-import { alternate, type Row, type Run, ratioRow } from '../report.ts';
+import { alternate, type Row, type Run } from '../report.ts';
 import { type FilledCluster, timeStep, withFilledCluster } from './filled-cluster.ts';
 import { limitedMemoryRow } from './memory-limit.ts';
-import { featureRows, type Timing } from './rows.ts';
+import { featureRows, floorRow, type Timing } from './rows.ts';
 
 const locate = (script: string) => fileURLToPath(new URL(`../../bench/width/${script}`, import.meta.url));
 const SAVE = ['snapshot', 'save', 'homelab', '--to', 'saved'];
@@ -59,7 +59,8 @@ function measureFiles(cluster: FilledCluster, runs: number) {
     kit: () => measureWizard(cluster, KIT, VERIFIED_HERE),
     plainShow: () => exec(['etcdutl', 'snapshot', 'status', 'by-hand.db']),
     show: () => measureWizard(cluster, ['snapshot', 'show', 'by-hand.db'], '/data/'),
-    node: () => exec([process.execPath, '-e', '']),
+    start: () => cluster.wizard(['--version']),
+    logins: () => cluster.onHosts('true'),
   });
 }
 
@@ -76,6 +77,7 @@ function measureRestores(cluster: FilledCluster, runs: number) {
   return alternate(runs, {
     plainRestore: () => exec(['bash', locate('outage-by-hand.sh'), sshConfig, 'restore', 'by-hand.db', ...members]),
     restore: () => cluster.measure('snapshot', 'restore', 'homelab', 'by-hand.db', '--over', 'homelab'),
+    checks: () => cluster.measure('replay', 'homelab'),
   });
 }
 
@@ -103,20 +105,33 @@ export const snapshots = (): Promise<Row[]> =>
       });
       return featureRows(feature, tool, toTiming('30 MB', usual), toTiming('300 MB', tenfold));
     };
-    const listFloors = (what: string, floor: keyof Runs, plain: keyof Runs) => [
-      ratioRow(`… floor, 30 MB: ${what}`, usual[floor], usual[plain]),
-      ratioRow('… floor, 300 MB', tenfold[floor], tenfold[plain]),
-    ];
+    const listFloors = (what: string, parts: (keyof Runs)[], plain: keyof Runs) =>
+      Object.entries({ [`30 MB: ${what}`]: usual, '300 MB': tenfold }).map(([size, runs]) =>
+        floorRow(
+          size,
+          parts.map((part) => runs[part]),
+          runs[plain],
+        ),
+      );
     return [
       ...listRows('`snapshot save`', SAVE_AND_RESTORE, 'save', 'plainSave'),
       await limitedMemoryRow(cluster, SAVE, VERIFIED_HERE),
-      ...listFloors('those tools, and the restored member’s start and checksum', 'plainCompare', 'plainSave'),
+      ...listFloors(
+        'the wizard’s start, ssh logins, and the same checks by hand',
+        ['start', 'logins', 'plainCompare'],
+        'plainSave',
+      ),
       ...listRows('“Back up now” in the app', 'the same tools', 'app', 'plainSave'),
       ...listRows('recovery kit', 'the same tools, tar and age', 'kit', 'plainKit'),
       await limitedMemoryRow(cluster, KIT, VERIFIED_HERE),
       ...listRows('`snapshot show`', '`etcdutl snapshot status`', 'show', 'plainShow'),
-      ...listFloors('Node’s own start', 'node', 'plainShow'),
+      ...listFloors('the wizard’s start and that command', ['start', 'plainShow'], 'plainShow'),
       ...listRows('`snapshot restore`', 'ssh and etcdutl on all hosts in parallel', 'restore', 'plainRestore'),
+      ...listFloors(
+        'that script, `snapshot show`, and a replay with nothing to do',
+        ['plainRestore', 'show', 'checks'],
+        'plainRestore',
+      ),
       ...listRows('`drill`', '', 'drill'),
       ...listRows('the drill’s restores', 'a save and a restore on all hosts in parallel', 'tests', 'plainTests'),
     ];

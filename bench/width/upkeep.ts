@@ -5,7 +5,7 @@ import { type Row, type Run, ratioRow, timeRow } from '../report.ts';
 import { applySettings } from './apply-settings.ts';
 import { timeInDashboard } from './dashboard.ts';
 import { type FilledCluster, timeStep, withFilledCluster } from './filled-cluster.ts';
-import { featureRows } from './rows.ts';
+import { featureRows, floorRow } from './rows.ts';
 import { runByHand } from './upkeep-by-hand.ts';
 
 const CLUSTER = { spareHosts: 1, etcd: '3.5-latest' } as const;
@@ -118,8 +118,10 @@ export async function upkeep(usualMb: number): Promise<Row[]> {
     ...listRows('defrag', '`defrag`', '`etcdctl defrag --cluster`'),
     timeRow(`… in the app, ${usual.size}`, usual.app),
     ratioRow('… against `etcdctl defrag --cluster`', usual.app, usual.byHand.defrag, 2),
-    timeRow(`floor: that command with ${usual.size}, the wizard’s start, and ssh logins to read the free space`, [
-      sum([...usual.byHand.defrag, ...usual.floor]),
-    ]),
+    floorRow(
+      `${usual.size}: that command, the wizard’s start, and ssh logins to read the free space`,
+      [usual.byHand.defrag, [sum(usual.floor)]],
+      usual.byHand.defrag,
+    ),
   ];
 }
