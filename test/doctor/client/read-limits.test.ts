@@ -31,6 +31,15 @@ it.each<[ReadLimit, string, (count: number) => string]>([
   expect(listRemarks(MAX_READ[limit] + 1)).toContain(describeExceeded(limit));
 });
 
+it('does not count the variables of a Compose file as connections', () => {
+  const variables = rows(30, (index) => `      V${index}: x`);
+  const others = rows(40, (index) => `  a${index}:\n    image: a\n    environment:\n${variables}`);
+  const text = `services:\n${others}  b:\n    image: patroni\n    environment:\n      PATRONI_ETCD3_HOSTS: 10.0.0.1:2379\n`;
+  const { configs } = readClientText(text, { fileName: '/srv/compose.yaml' });
+  expect(configs).toHaveLength(1);
+  expect(configs[0]?.unchecked ?? []).not.toContain(describeExceeded('connections'));
+});
+
 it.each([
   [
     MAX_COUNT.yamlLevels,

@@ -2,6 +2,7 @@
  * Connects a program's settings with what starts it: a command, a unit or a container. That launch decides the
  * program's account, working folder, mounts and variables, and may name further configuration files.
  */
+import { uniqBy } from 'es-toolkit/array/uniqBy';
 import { listContainers } from './containers.ts';
 import { describeLaunch, findFileRecord } from './engine.ts';
 import { takeFirst } from './exceeded.ts';
@@ -12,7 +13,9 @@ import type { Client } from './row.ts';
 import { type Launch, parseOnce, type Section, type Source } from './source.ts';
 import { readUnit } from './unit.ts';
 
-const CONFIG_FILE = /^[\w./@-]*(?:\.(?:ya?ml|toml|json|hcl|ini|conf|cfg|config|sh)|Corefile)$/;
+const CONFIG_ENDING = /\.(?:ya?ml|toml|json|hcl|ini|conf|cfg|config|sh)|Corefile/.source;
+const CONFIG_FILE = new RegExp(`^[\\w./@-]*(?:${CONFIG_ENDING})$`);
+const MAY_NAME_FILE = new RegExp(`(?:${CONFIG_ENDING}|patroni)$`);
 
 const indexLaunches = parseOnce((source) => {
   const { commands } = readCommands(source);
@@ -82,7 +85,11 @@ export function placeInContainer(source: Source): Source {
 /** The configuration files that a unit or a container passes to its program. */
 export function listLaunchedFiles(source: Source): Source[] {
   const isUnit = readUnit(source) !== undefined;
-  const commands = readCommands(source).commands.filter(({ container }) => isUnit || container);
+  // Any line of a Compose service reads as a command. Those that name no file add nothing to their container's mounts.
+  const commands = uniqBy(
+    readCommands(source).commands.filter(({ container }) => isUnit || container),
+    (command) => (command.words.some(({ text }) => MAY_NAME_FILE.test(text)) ? command : command.container),
+  );
   const givenPath = source.fileName ?? '';
   const filesByPath = new Map<string | undefined, Source>();
   for (const launch of takeFirst(source, [...listContainers(source), ...commands], 'connections')) {
