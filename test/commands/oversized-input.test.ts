@@ -1,5 +1,6 @@
 /** Input beyond a limit is refused with its name and the limit. */
 
+import { execFileSync } from 'node:child_process';
 import { mkdirSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
@@ -28,6 +29,14 @@ it.each([
   const { code, stderr } = await home.run(args);
   expect([code, stderr]).toEqual([65, expect.stringContaining(limit)]);
   expect(stderr).toContain(args.at(-1));
+});
+
+it.runIf(process.platform !== 'win32')('the doctor refuses a pipe as a certificate, without a finding', async () => {
+  const pipe = join(home.path, 'pipe');
+  execFileSync('mkfifo', [pipe]);
+  const diagnose = (path: string) => home.run(['doctor', '--endpoints', 'https://127.0.0.1:1', '--cacert', path]);
+  expect(await diagnose(pipe)).toMatchObject({ code: 65, stderr: expect.stringContaining(pipe) });
+  expect(await diagnose(`${pipe}.pem`)).toMatchObject({ code: 5 });
 });
 
 it('a piped answer without an end is refused', async () => {

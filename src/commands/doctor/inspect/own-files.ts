@@ -1,6 +1,9 @@
 /** The CA, certificate and key with which the doctor connects to a cluster without a profile. */
 import { existsSync } from 'node:fs';
+import { stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
+import { cleanLine } from '../../../base/clean.ts';
+import { WizardError } from '../../../base/errors.ts';
 import { t } from '../../../base/language.ts';
 import type { Evidence } from '../../../doctor/evidence.ts';
 import type { RepairEvidence } from '../../../doctor/repair/plan/failing.ts';
@@ -24,6 +27,14 @@ export function getFiles({ environment }: CommandIo, given: EndpointOptions) {
   };
 }
 
+/** A pipe is no fault of the client, but the doctor reads each file more than once. @throws WizardError `bad-input` */
+async function refusePipe(path: string): Promise<void> {
+  if (!(await stat(path).catch(() => undefined))?.isFIFO()) return;
+  throw new WizardError('bad-input', t`${cleanLine(path)} cannot be used.`, {
+    next: [t`Specify a regular file. Devices and pipes are not supported.`],
+  });
+}
+
 /**
  * Gathers evidence with the user's certificate files. Files from flags are under test, so a missing one is a finding.
  * Files that were typed in the doctor's guide are optional: if they are missing or not enough, the doctor
@@ -37,6 +48,7 @@ export async function gatherWithFiles(
 ): Promise<Evidence> {
   const files = getFiles(io, given);
   const paths = Object.values(files).flatMap((path) => path || []);
+  await Promise.all(paths.map(refusePipe));
   if (!given.isGuided) {
     // SSH hosts alone describe no client.
     const hasClient = given.ssh.length === 0 || paths.length > 0 || given.endpoints || io.environment.ETCDCTL_ENDPOINTS;
