@@ -138,11 +138,8 @@ export type Action = ActionBase &
     | { kind: 'send-archive'; arch: ReleasedArch; version: string; sha256: string; top: string; programs: string[] }
     /** Activates that version by one rename. `replace`: foreign programs to back up and replace. */
     | { kind: 'switch-etcd'; version: string; replace: string[] }
-    /**
-     * Stops and disables a conflicting etcd; its data is kept. `pod`: the kubelet stays, only the manifest is taken out.
-     * `staysEnabled`: the member's own service is only stopped.
-     */
-    | { kind: 'stop-foreign'; service: string; init?: InitName; pod?: true; staysEnabled?: true }
+    /** Stops and disables a conflicting etcd; its data is kept. `pod`: the kubelet stays, only the manifest is taken out. */
+    | { kind: 'stop-foreign'; service: string; init?: InitName; pod?: true }
     /** Moves a data directory or file aside without deleting anything. */
     | { kind: 'move-aside'; from: string; to: string }
     /** Creates the system user etcd if it is missing. */
@@ -173,8 +170,8 @@ export type Action = ActionBase &
      * Restores a member's data from the snapshot into a separate folder. `flags` are passed to etcd's restore command.
      */
     | { kind: 'snapshot-restore'; folder: string; flags: string[]; token: string }
-    /** Moves the restored data from that folder to where the member expects it, and then activates the staged files. */
-    | { kind: 'snapshot-place'; folder: string; dataDir: string; walDir?: string; stagedFiles?: string[] }
+    /** Moves the restored data from that folder to where the member expects it. */
+    | { kind: 'snapshot-place'; folder: string; dataDir: string; walDir?: string }
     /**
      * Makes etcd's users and roles match the profile. With `pauses` it only turns authentication off, until a later
      * action of this kind. `endsWatches`: a client loses read access, so every member has to restart afterward.
@@ -221,8 +218,6 @@ export type Action = ActionBase &
         relabel?: string[];
         /** Stops the member before the files are written. Its start is a separate action. */
         whileStopped?: true;
-        /** Each file is written beside its target (`getStagedPath`), and a later action renames it. */
-        isStaged?: true;
       }
     | ({ kind: 'start' } & Start)
     /** Restarts one member of a running cluster, with checks of quorum and health before and after. */

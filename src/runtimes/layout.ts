@@ -115,7 +115,3 @@ export const getRestoreFolder = ({ dataDir }: Pick<Layout, 'dataDir'>): string =
 /** The file that holds the restore's token once its data is complete. */
 export const getRestoredMark = (layout: Pick<Layout, 'dataDir'>): string =>
   posix.join(getRestoreFolder(layout), 'ready');
-
-/** Where a restore keeps a file until the data is swapped. The name begins with a dot, which programs that scan a folder skip. */
-export const getStagedPath = (path: string): string =>
-  posix.join(posix.dirname(path), `.${posix.basename(path)}.restore`);

@@ -111,7 +111,7 @@ describe('snapshot', () => {
 
     const args = [...restore, '--over', 'homelab'];
     // Both members are stopped, and their data is moved aside.
-    const ended = await runUntil(lab.controller, args, 16, 'SIGKILL');
+    const ended = await runUntil(lab.controller, args, 12, 'SIGKILL');
     expect(ended.sent).toBe(true);
     const replayed = await lab.run(['replay', 'homelab', '--yes', '--json']);
     expect(errorOf(replayed).next.join('\n')).toContain('etcd-wizard snapshot restore homelab');

@@ -1,6 +1,5 @@
 /** What scripts do on the hosts of the fake cluster. */
 
-import { chunk } from 'es-toolkit/array/chunk';
 import { SWITCH_SCRIPT } from '../../src/engine/apply/archive.ts';
 import SEND_SCRIPT from '../../src/engine/apply/archive-send.sh';
 import HURRY_STOP from '../../src/engine/apply/hurry-stop.sh';
@@ -90,15 +89,9 @@ export const listScripts = (cluster: Cluster, { start, note }: Members): FakeScr
   ],
   [
     'the new data is not there',
-    (name, [folder = '', dataDir = '', , ...renames]) => {
+    (name, [folder = '', dataDir = '']) => {
       cluster.hosts[name].changes.push(`put ${folder} into ${dataDir}`);
       cluster.hosts[name].files.delete(`${folder}/ready`);
-      const { files } = cluster.hosts[name];
-      for (const [from = '', to = ''] of chunk(renames, 2)) {
-        const staged = files.get(from);
-        if (staged === undefined) throw new Error(`${from} was not staged`);
-        files.set(to, staged).delete(from);
-      }
       cluster.data.add(name);
       // Restored data has a cluster of its own.
       cluster.etcd.members = [];

@@ -11,7 +11,6 @@ import type { Anchor } from '../../pki/types.ts';
 import type { ControllerState } from '../../plan/controller-state.ts';
 import type { ActionOf, Content, FileChange } from '../../plan/types.ts';
 import { getLayout } from '../../runtimes/index.ts';
-import { getStagedPath, type Layout } from '../../runtimes/layout.ts';
 import type { ApplyContext } from '../options.ts';
 import { getBackupFolder, getTransport } from './context.ts';
 import CORRECT_MODES from './correct-modes.sh';
@@ -72,7 +71,9 @@ export async function putFiles(context: ApplyContext, action: FilesAction): Prom
   const layout = getLayout(context.profile, { name: action.host, init: action.init });
   const writtenFiles = action.files.filter((file) => file.change !== 'mode');
   const toRemoteFile = (file: FileChange): RemoteFile => ({
-    path: action.isStaged ? getStagedPath(file.path) : getWrittenPath(layout, file),
+    // The kubelet would start the manifest at once, so it is written outside the kubelet's folder until the member is
+    // started.
+    path: file.path === layout.confFile ? (layout.stagedConfFile ?? file.path) : file.path,
     content: renderContent(file.content),
     mode: file.mode,
     owner: file.owner,
@@ -133,10 +134,6 @@ export async function putFiles(context: ApplyContext, action: FilesAction): Prom
   ]);
   if (records.length > 0) await context.state.saveIssued(Object.fromEntries(records));
 }
-
-/** The kubelet would start the manifest at once, so it is written outside the kubelet's folder until the member is started. */
-const getWrittenPath = ({ confFile, stagedConfFile }: Layout, { path }: FileChange): string =>
-  path === confFile ? (stagedConfFile ?? path) : path;
 
 async function renderRevocations({ profile }: ApplyContext, { files }: FilesAction): Promise<Buffer> {
   const [list] = files.flatMap(({ content }) => (content.kind === 'revocations' ? content : []));

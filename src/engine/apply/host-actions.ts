@@ -31,13 +31,13 @@ const REPAIR_OWNERS_TIMEOUT_MS = 120_000;
 
 /** Stops an etcd that runs on the host and does not belong to this cluster, or a member for good. */
 export async function stopForeign(context: ApplyContext, action: ActionOf<'stop-foreign'>): Promise<void> {
-  const { host, init, service, pod, staysEnabled } = action;
+  const { host, init, service, pod } = action;
   if (isMemberStop(action)) await hurryStop(context, host, { isDataReplaced: isRestore(context.operation) });
-  if (pod || staysEnabled) {
-    const timeoutMs = pod ? STOP_POD_TIMEOUT_MS : STOP_SERVICE_TIMEOUT_MS;
-    context.touched.add(host);
-    return context.service.stop(getTransport(context, host), { timeoutMs, signal: context.signal });
-  }
+  if (pod)
+    return context.service.stop(getTransport(context, host), {
+      timeoutMs: STOP_POD_TIMEOUT_MS,
+      signal: context.signal,
+    });
   return runScript(context, host, getInit(init).scripts.stop, {
     args: [service],
     timeoutMs: STOP_SERVICE_TIMEOUT_MS,

@@ -8,7 +8,7 @@ import { variant, variants } from '../../support/variants.ts';
 import { Disaster, RESCUE } from './disaster.ts';
 
 const cluster = new Disaster();
-const STOP = 'exec systemctl stop';
+const STOP = 'disable --now';
 const PLACE = 'the new data is not there';
 const readRecord = async () => (await cluster.state.read()).restore;
 

@@ -16,7 +16,6 @@ import type { ActionOf, Plan } from '../../../plan/types.ts';
 import type { Difference } from '../../../profile/differences.ts';
 import { isAddress, isDataFolder, ownFields } from '../../../profile/owned-fields.ts';
 import { getLayout } from '../../../runtimes/index.ts';
-import { getStagedPath } from '../../../runtimes/layout.ts';
 import { forgetHighestRevision } from '../../../state/highest-revision.ts';
 import { forgetImportedKey } from '../../../state/kits.ts';
 import { recordLostHosts } from '../../../state/lost-hosts.ts';
@@ -158,10 +157,10 @@ async function restoreData(
 
 const placeData = (
   context: ApplyContext,
-  { host, folder, dataDir, walDir = '', stagedFiles = [] }: ActionOf<'snapshot-place'>,
+  { host, folder, dataDir, walDir = '' }: ActionOf<'snapshot-place'>,
 ): Promise<void> =>
   runScript(context, host, PLACE_DATA, {
-    args: [folder, dataDir, walDir, ...stagedFiles.flatMap((path) => [getStagedPath(path), path])],
+    args: [folder, dataDir, walDir],
     timeoutMs: MOVE_MS,
     step: t`swap in the new data`,
     what: t`the new data could not be moved to ${dataDir}`,

@@ -1,9 +1,8 @@
 ## Moves the data that restore-data.sh has prepared into the data directory, while the member is stopped.
 ## $1 the folder of the new data, $2 the data directory, $3 the folder of the write-ahead log if that is a separate one. $2 and
-## $3 may exist, but must have no member's data. Pairs of a staged file and its target in the same folder may follow.
+## $3 may exist, but must have no member's data.
 set -u
 work=$1 data=$2 log=$3
-shift 3
 ## "@!" marks the error line for the caller.
 fail() { printf '%s\n' "@! $1" >&2; exit 70; }
 ## `enter FOLDER` is a cd that refuses the links of other accounts. `enter_or_create FOLDER UMASK` also creates it.
@@ -29,15 +28,7 @@ if [ -n "$log" ]; then
 fi
 enter "$data"
 mv -- "$new/data/member" . || fail "$data cannot be written to"
-## At a boot, an enabled service would start with this data, which the next run replaces unless the configuration follows.
-trap '' HUP INT TERM PIPE
 enter "${work%/*}"
 rm -rf -- "./${work##*/}"
-## The configuration marks the swap as done, so the data has to be on the disk first.
+## The configuration, which marks the swap as done, follows only once the data is on the disk.
 sync -f -- "$data" ${log:+"$log"} 2>/dev/null || sync
-while [ $# -gt 0 ]; do
-  enter "${2%/*}"
-  mv -fT -- "./${1##*/}" "./${2##*/}" || fail "$2 cannot be replaced"
-  sync -- . 2>/dev/null || sync
-  shift 2
-done

@@ -7,7 +7,6 @@
  */
 
 import { posix } from 'node:path';
-import { sortBy } from 'es-toolkit/array/sortBy';
 import { formatCount, formatList } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
 import { quoteAll } from '../../../base/quote.ts';
@@ -21,10 +20,9 @@ import type { RestorePoint } from '../../../plan/data-losses.ts';
 import { type Findings, note, stop, warn } from '../../../plan/finding.ts';
 import type { OperationPlan } from '../../../plan/operation.ts';
 import { planRequests } from '../../../plan/plan-requests.ts';
-import { toRound } from '../../../plan/rounds.ts';
-import type { Action, ActionKind, ActionOf, FileChange } from '../../../plan/types.ts';
+import type { Action, ActionKind } from '../../../plan/types.ts';
 import type { ClusterView, HostView } from '../../../plan/view.ts';
-import { getRestoredMark, getRestoreFolder, getStagedPath } from '../../../runtimes/layout.ts';
+import { getRestoredMark, getRestoreFolder } from '../../../runtimes/layout.ts';
 import type { LostHost } from '../../../state/lost-hosts.ts';
 import { checkRevocations, type SnapshotRevocations } from './check-revocations.ts';
 import { checkStorageVersion } from './check-version.ts';
@@ -86,66 +84,25 @@ function arrange(cluster: ClusterView, restore: RestoreInput, actions: Action[])
   const isBeforeStop = ({ kind }: Action) => BEFORE_STOP.includes(kind);
   // A restore treats every member as a newcomer, except those that an interrupted run has finished.
   const replacedHosts = cluster.hosts.filter(({ getsNewData }) => getsNewData);
-  const stagedWrites = replacedHosts.flatMap((view) => planStagedWrite(view, actions, stamp));
-  // Round 0 ends before any other action begins: their default round is 1.
-  const preparation = [
-    ...actions.filter(isBeforeStop),
-    ...replacedHosts.flatMap((view) => planUploadAndRestore(cluster, view, restore)),
-    ...stagedWrites,
-  ];
   return [
-    ...toRound(0, preparation),
-    ...actions.flatMap((action): Action | Action[] => {
+    // Round 0 ends before any other action begins: their default round is 1.
+    ...actions.filter(isBeforeStop).map((action) => ({ ...action, round: 0 })),
+    ...replacedHosts.flatMap((view) => planUploadAndRestore(cluster, view, restore)),
+    ...actions.flatMap((action) => {
       if (isBeforeStop(action)) return [];
       const view = replacedHosts.find(({ name }) => name === action.host);
-      if (view === undefined) return action;
-      const stagedWrite = stagedWrites.find(({ host }) => host === action.host);
+      if (view === undefined) return [action];
       if (action.id === `stop-member:${action.host}`)
-        return {
-          ...action,
-          title: t`stop etcd`,
-          why: t`Its data will be replaced.`,
-          ...(stagedWrite && { staysEnabled: true, commands: view.runtime.listStopCommands(view.layout) }),
-        };
-      if (action.kind === 'move-aside') return moveBeside(action, stamp);
-      if (action.kind !== 'files') return action;
+        return [{ ...action, title: t`stop etcd`, why: t`Its data will be replaced.` }];
+      if (action.kind === 'move-aside') return [moveBeside(action, stamp)];
       // The new data goes in place after the old is moved aside, and before the new configuration, which marks the swap as done.
-      return stagedWrite ? planDataSwap(view, stagedWrite.files) : [...planDataSwap(view), action];
+      return action.kind === 'files' ? [...planDataSwap(view), action] : [action];
     }),
   ];
 }
 
-/**
- * Usually only settings change. They are then written beside the active files while the member runs, and the service stays
- * enabled: without data, its start check refuses a start. A host that needs more, such as certificates, a reload of its unit or
- * SELinux labels, gets its files while it is stopped.
- */
-function planStagedWrite(view: HostView, actions: Action[], stamp: string): ActionOf<'files'>[] {
-  const { name, layout, service, runtime } = view;
-  const write = actions.filter((action) => action.kind === 'files').find(({ host }) => host === name);
-  const isStopped = actions.some(({ id }) => id === `stop-member:${name}`);
-  if (write === undefined || write.relabel || !isStopped || !service?.enabled || runtime.usesKubelet) return [];
-  const replacesSettings = ({ path, change, content: { kind } }: FileChange) =>
-    change === 'replace' && (kind === 'text' || kind === 'revocations') && path !== layout.unitFile;
-  if (!write.files.every(replacesSettings) || write.files.length === 0) return [];
-  const paths = write.files.map(({ path }) => path);
-  return [
-    {
-      ...write,
-      title: t`prepare the new ${formatList(paths)}`,
-      why: t`The settings take effect together with the new data.`,
-      commands: [
-        quoteAll(['cp', '-p', '--parents', ...paths, posix.join(layout.backupRoot ?? '', stamp)]),
-        ...(write.expiredKeys ?? []).map((path) => quoteAll(['rm', path])),
-      ],
-      enable: false,
-      isStaged: true,
-    },
-  ];
-}
-
 /** Moves the old data next to its directory instead of into the backup folder. That rename takes no time and no space. */
-function moveBeside(action: ActionOf<'move-aside'>, stamp: string): Action {
+function moveBeside(action: Extract<Action, { kind: 'move-aside' }>, stamp: string): Action {
   const to = `${action.from}.before-${stamp}`;
   return {
     ...action,
@@ -178,25 +135,20 @@ function planUploadAndRestore(cluster: ClusterView, view: HostView, restore: Res
     folder,
     flags,
     token: restore.token,
+    round: 0,
   });
 }
 
 const listHostsWithoutBump = ({ hosts }: ClusterView): HostView[] =>
   hosts.filter(({ version = '' }) => !canBumpRevision(version));
 
-function planDataSwap({ name, layout }: HostView, staged: readonly FileChange[] = []): Action[] {
+function planDataSwap({ name, layout }: HostView): Action[] {
   const folder = getRestoreFolder(layout);
   const { dataDir, walDir } = layout;
-  // The configuration comes last, because it marks the swap as done.
-  const stagedFiles = sortBy(staged, [({ path }) => path === layout.confFile]).map(({ path }) => path);
   return planAction('snapshot-place', name, {
     title: t`move the new data to ${dataDir}`,
     why: t`The member starts with this data.`,
-    commands: [
-      quoteAll(['mv', posix.join(folder, 'data/member'), `${dataDir}/`]),
-      ...stagedFiles.map((path) => quoteAll(['mv', getStagedPath(path), path])),
-    ],
-    ...(stagedFiles.length > 0 && { stagedFiles }),
+    commands: [quoteAll(['mv', posix.join(folder, 'data/member'), `${dataDir}/`])],
     folder,
     dataDir,
     ...(walDir !== undefined && { walDir }),

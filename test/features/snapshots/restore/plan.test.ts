@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import type { HostFacts } from '../../../../src/base/facts.ts';
 import { createRestore, type RestoreRequest } from '../../../../src/features/snapshots/restore/operation.ts';
 import { planCluster } from '../../../../src/plan/plan.ts';
 import type { Plan } from '../../../../src/plan/types.ts';
@@ -32,19 +31,11 @@ describe('a restore', () => {
     expect(planned.state).toBe('stopped');
     expect(steps(planned)).toEqual([
       '0 snapshot-restore',
-      '0 files',
       '1 stop-foreign',
       '1 move-aside',
       '1 snapshot-place',
+      '1 files',
       '1 start',
-    ]);
-    expect(planned.actions.filter(({ host }) => host === 'pi1')).toMatchObject([
-      {},
-      { isStaged: true, enable: false },
-      { staysEnabled: true },
-      {},
-      { stagedFiles: ['/etc/etcd/etcd.conf'] },
-      {},
     ]);
     const [conf] = filesOf(planned, 'pi1')?.files ?? [];
     expect(conf?.content.kind === 'text' && conf.content.text).toContain('CLUSTER_TOKEN="homelab-restored"');
@@ -52,18 +43,16 @@ describe('a restore', () => {
     expect(planned.resolved.token).toBe('homelab-restored');
   });
 
-  it.each<[string, (facts: HostFacts) => unknown]>([
-    ['its unit changes too', ({ files }) => delete files['/etc/systemd/system/etcd.service']],
-    ['its files need SELinux labels', (facts) => Object.assign(facts, { selinux: 'enforcing' })],
-    ['its service is disabled', ({ services }) => Object.assign(services.etcd ?? {}, { enabled: false })],
-  ])('writes the files of a host after its stop if %s', (_, edit) => {
-    const world = healthyWorld();
-    edit(factsOf(world, 'pi1'));
-    const planned = plan(world, { isConfirmed: true });
-    expect(steps(planned).slice(-3)).toEqual(['1 snapshot-place', '1 files', '1 start']);
-    expect(filesOf(planned, 'pi1')).toMatchObject({ enable: true });
-    expect(planned.actions.find(({ id }) => id === 'stop-member:pi1')).not.toHaveProperty('staysEnabled');
-    expect(steps(planned, 'pi2')).toContain('0 files');
+  it('keeps a member disabled from its stop until its settings match its data, so that no boot starts it in between', () => {
+    const actions = plan(healthyWorld(), { isConfirmed: true }).actions.filter(({ host }) => host === 'pi1');
+    expect(actions.find(({ id }) => id === 'stop-member:pi1')?.commands).toEqual([
+      'systemctl disable --now etcd.service',
+    ]);
+    expect(actions.slice(-3)).toMatchObject([
+      { kind: 'snapshot-place' },
+      { kind: 'files', enable: true },
+      { kind: 'start' },
+    ]);
   });
 
   it('stops over a cluster that works until it is named', () => {

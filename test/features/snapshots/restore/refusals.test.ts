@@ -51,9 +51,9 @@ it('stops no member if a host cannot make the new data', async () => {
   await write('saved.db', cluster.etcd.formatSnapshot());
   cluster.failures.set('pi3', 'etcd made no data from it');
   expect(await cluster.show(`${RESTORE} saved.db --over lab --yes`)).not.toContain('--- exit 0');
-  expect(cluster.lastChanges).not.toMatch(/^ +stop/m);
+  expect(cluster.lastChanges).not.toContain('stop for good');
   await cluster.expectRun(`${RESTORE} saved.db --over lab --yes`, 0, []);
-  expect(cluster.lastChanges).toMatch(/^ +stop/m);
+  expect(cluster.lastChanges).toContain('stop for good');
 });
 
 it('takes a client’s revocation from a snapshot, but none of a CA, a member or another cluster', async () => {
