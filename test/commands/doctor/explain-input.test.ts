@@ -43,5 +43,5 @@ it('blames no file for an error of standard input', async () => {
         },
       }),
     ),
-  ).rejects.toBe(error);
+  ).rejects.toMatchObject({ code: 'bad-input', message: 'Cannot read Standard input.', next: [], cause: error });
 });
