@@ -3,6 +3,7 @@
  * the machine's load. The hooks give the test file a process of its own, in which no reader was compiled without counters.
  */
 import { Session } from 'node:inspector/promises';
+import { setFlagsFromString } from 'node:v8';
 import { afterAll, beforeAll } from 'vitest';
 import { watchBuiltIns } from './built-ins.ts';
 
@@ -11,6 +12,8 @@ type Work = Map<string, number>;
 
 const session = new Session();
 beforeAll(async () => {
+  // Optimized code does not count its calls, so a short function could be missing from a report.
+  for (const flag of ['--no-opt', '--no-maglev']) setFlagsFromString(flag);
   session.connect();
   await session.post('Profiler.enable');
   await session.post('Profiler.startPreciseCoverage', { callCount: true, detailed: true });
