@@ -230,3 +230,8 @@ it.each([
   expect(hosts[0]?.address).toBe('10.0.0.1');
   expect(note).toContain('~/.ssh/config');
 });
+
+it('finds hosts at any depth within the limit', async () => {
+  const text = `${'{"a": '.repeat(20)}["10.0.0.1", "10.0.0.2"]${'}'.repeat(20)}`;
+  expect(await read(text)).toMatchObject({ hosts: PLAIN });
+});

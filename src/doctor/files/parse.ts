@@ -16,8 +16,6 @@ import { describeBlockDamage, describePemDamage, describeTextDamage } from './da
 
 export type FileMetadata = Pick<FileEvidence, 'path' | 'mode' | 'owner' | 'group' | 'modifiedAt' | 'denied'>;
 
-const MAX_CERTIFICATES = 500;
-
 /** Evidence for a missing file, or one that could not be read. */
 export const buildAbsentFileEvidence = (metadata: FileMetadata, unreadable?: string): FileEvidence => ({
   ...metadata,
@@ -75,8 +73,7 @@ function readPemFile(text: string): Partial<FileEvidence> {
   let crl: FileEvidence['crl'];
   for (const block of blocks) {
     const { label, der } = block;
-    const hasRoom = certificates.length + malformed.length < MAX_CERTIFICATES;
-    if (/(?:^|X509 )CERTIFICATE$/.test(label) && hasRoom) {
+    if (/(?:^|X509 )CERTIFICATE$/.test(label)) {
       const parsed = readCertificate(der);
       if (parsed.malformed) malformed.push(parsed.malformed);
       if (parsed.info === undefined) {

@@ -4,6 +4,7 @@
  * the keys.
  */
 import { isIP } from 'node:net';
+import { MAX_COUNT } from '../../base/limits.ts';
 import { isObject } from '../../base/objects.ts';
 import { isDnsName, MEMBER_NAME } from '../../profile/names.ts';
 import { validateAddress } from '../hosts.ts';
@@ -30,7 +31,6 @@ interface Found {
   group?: string;
 }
 
-const MAX_DEPTH = 12;
 const PUBLIC = /\b(?:public|external|floating|nat)\b/;
 /** Words of a key that describe an address rather than its owner. */
 const ADDRESS_WORDS =
@@ -62,7 +62,7 @@ export function readTree(value: unknown): HostList | undefined {
     const groups = keys
       .filter(
         ({ key, index }) =>
-          index < (nameKey?.index ?? MAX_DEPTH) || (index === nameKey?.index && (isKeyOfList || isRole(key))),
+          index < (nameKey?.index ?? Infinity) || (index === nameKey?.index && (isKeyOfList || isRole(key))),
       )
       .map(({ key }) => key);
     return { record: { ...record, ...(name && { name }) }, groups: [...(group ? [group] : []), ...groups.reverse()] };
@@ -81,7 +81,7 @@ const toKey = (path: Path, last: number): string => path.slice(0, last + 1).join
 const isGeneric = (key: string): boolean => /^(?:value|items|data|spec|hosts)$/i.test(key) || isPlaceTitle(key);
 
 function walk(value: unknown, path: Path): Found[] {
-  if (path.length > MAX_DEPTH) return [];
+  if (path.length > MAX_COUNT.hostListLevels) return [];
   if (typeof value === 'string') return readLeaf(value, path);
   if (Array.isArray(value)) return value.flatMap((each, index) => walk(each, [...path, index]));
   if (!isObject(value)) return [];

@@ -40,3 +40,8 @@ it.each<[what: string, content: string | Buffer, evidence: object]>([
     ...evidence,
   });
 });
+
+it('keeps every certificate of a long bundle', () => {
+  const bundle = Buffer.from(toPem('CERTIFICATE', CERTIFICATE).repeat(600));
+  expect(buildFileEvidence(bundle, { path: 'ca.pem' }).certificates).toHaveLength(600);
+});
