@@ -9,13 +9,15 @@ import { quote, quoteAll } from '../base/quote.ts';
 import { getEtcdPackages } from '../etcd/packages.ts';
 import { getInit, toInitField } from '../runtimes/init.ts';
 import { listDataFolders } from '../runtimes/layout.ts';
+import { planRestoreCleanup } from './abandoned-restore.ts';
 import { planAction } from './action.ts';
 import { planConversion } from './adopted.ts';
-import { isRenewal } from './allowed.ts';
+import { isRenewal, isRestore, skipsUnrelatedWork } from './allowed.ts';
 import { findVersionChange, planArchiveTransfer, planProgramSwitch, planReturnToPrevious } from './archive-actions.ts';
 import { type HostFiles, planHostFiles } from './file-changes.ts';
 import { isFirstStart } from './first-start.ts';
 import { canStop, getServiceName, listConflictingFolders, mustStopFormerMember } from './foreign-etcd.ts';
+import { LAST_ROUND } from './host-jobs.ts';
 import { planJobs } from './host-packages.ts';
 import type { OperationPlan } from './operation.ts';
 import { planOwners } from './owners.ts';
@@ -69,6 +71,8 @@ export function planHostActions(cluster: ClusterView, view: HostView, prepare: O
     ...planMeasurement(cluster, view),
     ...planStart(cluster, view, filesWithRestart),
     ...planJobs(cluster, view),
+    // The copy goes last, once the members are known to work with their own data.
+    ...(isRestore(cluster.input) || skipsUnrelatedWork(cluster.input) ? [] : planRestoreCleanup(view, LAST_ROUND)),
   ];
 }
 

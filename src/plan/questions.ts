@@ -15,7 +15,14 @@ import {
 } from '../etcd/release.ts';
 import type { Profile, ProfileHost } from '../profile/schema.ts';
 import { getRuntime, listPossibleLayouts } from '../runtimes/index.ts';
-import { type Embedded, getRestoredMark, type Layout, listDataFolders, PACKAGE_DATA_DIR } from '../runtimes/layout.ts';
+import {
+  type Embedded,
+  getRestoredMark,
+  getRestoreFolder,
+  type Layout,
+  listDataFolders,
+  PACKAGE_DATA_DIR,
+} from '../runtimes/layout.ts';
 import { listTrustFiles } from './adopted.ts';
 import { getArchiveSource } from './archive.ts';
 import { listBootServices } from './boot.ts';
@@ -118,7 +125,7 @@ function listQuestions(profile: Profile, layouts: readonly Layout[], jobs: reado
     paths: [
       ...(isRealHost ? listToolPaths(profile, jobs) : []),
       ...(fromArchive ? [CURRENT, ...PROGRAMS.map(getProgramLink)] : []),
-      ...(isRealHost ? collect(listModeSamples) : []),
+      ...(isRealHost ? collect((layout) => [...listModeSamples(layout), getRestoreFolder(layout)]) : []),
       // The files whose owners are sampled include the database, whose size is compared with the quota.
       ...(runsHostBinary ? [GUARD_FILE, ...collect(listOwnerSamples)] : collect((layout) => [getDatabasePath(layout)])),
     ],

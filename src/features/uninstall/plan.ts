@@ -9,6 +9,7 @@ import { quoteAll } from '../../base/quote.ts';
 import { listMembers } from '../../etcd/members.ts';
 import { getEtcdPackages } from '../../etcd/packages.ts';
 import { CURRENT, getProgramLink, PROGRAM_FOLDER, PROGRAMS } from '../../etcd/release.ts';
+import { planRestoreCleanup } from '../../plan/abandoned-restore.ts';
 import { planAction } from '../../plan/action.ts';
 import { findRecord, RECORD_FILE } from '../../plan/applied/record.ts';
 import { type Findings, flattenFindings, note, stop, warn } from '../../plan/finding.ts';
@@ -55,6 +56,7 @@ export function planUninstall(
     isUninstall: true,
     findings,
     actions: hosts.flatMap((view) => [
+      ...(isOfAnotherCluster(view) ? [] : planRestoreCleanup(view)),
       ...(view.hasClusterFiles ? planHost(cluster, view) : []),
       // The guard protects Debian's etcd package from removal while a member runs from a release archive.
       ...(isOfAnotherCluster(view) ? [] : planGuardRemoval(view, t`Part of the uninstall.`)),
