@@ -7,6 +7,7 @@
  * with the last listed one.
  */
 
+import { clamp } from 'es-toolkit';
 import { findSubfolder } from '../etcd/key-folder.ts';
 import { toKeyRange } from '../etcd/key-range.ts';
 import { toBytes } from '../etcd/key-text.ts';
@@ -32,8 +33,8 @@ export interface KeyPage {
 }
 
 export const PAGE_ENTRIES = 100;
-/** etcd loads the values of these keys too, although it does not send them. */
-const NAMES_PER_REQUEST = { folder: PAGE_ENTRIES + 1, filter: 500 };
+/** etcd loads the values of the requested keys too, although it does not send them. So a filter asks for more only if they are small. */
+const FILTER_REQUEST = { minNames: 500, maxNames: 5000, bytes: 8e6 };
 /** A page ends after the request that reaches one of these limits. */
 const MAX_NAMES_READ = 50_000;
 const MAX_KEYS_COUNTED = 5_000_000;
@@ -47,10 +48,20 @@ const UNLIMITED = '\0';
 const skipPrefix = (prefix: string): string => toKeyRange(toBytes(prefix)).end.toString('latin1');
 const foldCase = (name: string): string => toBytes(name).toString().toLowerCase();
 
+/** Assumes that the counted keys fill the whole database. */
+function getFilterLimit(count: number, dbBytes: number): number {
+  const { minNames, maxNames, bytes } = FILTER_REQUEST;
+  return clamp(Math.floor((bytes * count) / dbBytes), minNames, maxNames);
+}
+
 /** @throws EndpointError */
-export async function readKeyPage(client: Pick<KeyClient, 'listKeys'>, query: KeyQuery): Promise<KeyPage> {
+export async function readKeyPage(
+  client: Pick<KeyClient, 'listKeys'>,
+  query: KeyQuery,
+  dbBytes = Number.POSITIVE_INFINITY,
+): Promise<KeyPage> {
   const { prefix, filter, from } = query;
-  const limit = filter ? NAMES_PER_REQUEST.filter : NAMES_PER_REQUEST.folder;
+  let limit = filter ? FILTER_REQUEST.minNames : PAGE_ENTRIES + 1;
   const window = new KeyWindow(prefix, from);
   const foldedFilter = filter && foldCase(filter);
   const page: KeyPage = { entries: [] };
@@ -61,6 +72,7 @@ export async function readKeyPage(client: Pick<KeyClient, 'listKeys'>, query: Ke
     if (from === undefined) page.total ??= count;
     namesRead += keys.length;
     keysCounted += count;
+    if (filter) limit = Math.max(limit, getFilterLimit(count, dbBytes));
     for (const { key, revision } of keys) {
       const name = key.toString('latin1');
       // The key is in the folder that was just listed.

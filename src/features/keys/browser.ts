@@ -5,7 +5,6 @@ import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { unlessAborted } from '../../base/parallel.ts';
 import { abbreviateKey, toBytes } from '../../etcd/key-text.ts';
-import type { EndpointClient } from '../../etcd-client/endpoint.ts';
 import { EndpointError, ignoreEndpointError } from '../../etcd-client/failure.ts';
 import { readKeyPage } from '../../etcd-client/key-pages.ts';
 import type { CommandIo } from '../../frontends/io.ts';
@@ -39,21 +38,19 @@ export const openKeyBrowser = (io: CommandIo, name: string, signal: AbortSignal)
   });
 
 function createBrowser(target: NamedTarget, links: readonly Link[], signal: AbortSignal): KeyBrowser {
-  async function ask<T>(
-    read: (client: EndpointClient, source: AnsweringMember) => Promise<T>,
-  ): Promise<T & AnsweringMember> {
+  async function ask<T>(read: (link: Link, source: AnsweringMember) => Promise<T>): Promise<T & AnsweringMember> {
     try {
       const { link, hasQuorum } = await unlessAborted(chooseLink(links), signal);
       const source = { member: link.endpoint.name, hasQuorum };
-      return { ...(await unlessAborted(read(link.client, source), signal)), ...source };
+      return { ...(await unlessAborted(read(link, source), signal)), ...source };
     } catch (thrown) {
       throw thrown instanceof EndpointError ? explainFailure(target, thrown) : thrown;
     }
   }
   return {
-    list: (query) => ask((client) => readKeyPage(client, query)),
+    list: (query) => ask(({ client, last }) => readKeyPage(client, query, last?.dbBytes)),
     read: (name) =>
-      ask(async (client, { hasQuorum }) => {
+      ask(async ({ client }, { hasQuorum }) => {
         const key = await client.inspect(toBytes(name));
         if (key === undefined)
           throw new WizardError('bad-input', t`${target.cluster} has no key "${abbreviateKey(name)}".`);

@@ -1,7 +1,7 @@
 /** Paging through keys on a fake etcd: nothing is missed or repeated, and a page's cost is bounded. */
 
 import { sum } from 'es-toolkit';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { listFolder } from '../../../src/etcd/key-folder.ts';
 import { type KeyQuery, PAGE_ENTRIES, readKeyPage } from '../../../src/etcd-client/key-pages.ts';
 import { fakeKeyClient } from './fake-keys.ts';
@@ -85,5 +85,15 @@ describe('a filter', () => {
     const query = { prefix: '', filter: '059999' };
     expect(await readKeyPage(fakeKeyClient(names), query)).toMatchObject({ entries: [], next: expect.any(String) });
     expect(await listAll(names, query)).toEqual(['059999']);
+  });
+
+  it.each([
+    { values: 'small', dbBytes: 4e6, largestRequest: 5000 },
+    { values: 'large', dbBytes: 2e9, largestRequest: 500 },
+  ])('asks for $largestRequest names at once if values are $values', async ({ dbBytes, largestRequest }) => {
+    const listKeys = vi.fn(fakeKeyClient(generate(40_000, pad)).listKeys);
+    const page = await readKeyPage({ listKeys }, { prefix: '', filter: '039999' }, dbBytes);
+    expect(page.entries).toMatchObject([{ name: '039999' }]);
+    expect(Math.max(...listKeys.mock.calls.map(([, limit]) => limit))).toBe(largestRequest);
   });
 });
