@@ -1,7 +1,6 @@
 /** Rescues that are the wrong thing to do, or that have better data than the survivor's. Every acknowledged write must remain. */
-import { appendFileSync } from 'node:fs';
-import { readdir } from 'node:fs/promises';
-import { join } from 'node:path';
+import { appendFileSync, globSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { ClusterState } from '../../src/state/cluster.ts';
 import { must, sleep, waitFor } from '../setup/process.ts';
@@ -135,7 +134,7 @@ it('rescues a running learner', { timeout }, async () => {
   await waitFor('the removal', async () => (await askMember(lab.host(1), `member remove ${id}`)).includes('removed'));
   const add = `member add pi1 --learner --peer-urls https://${survivor.address}:2380`;
   await waitFor('the addition', async () => (await askMember(lab.host(1), add)).includes('added'), 60_000);
-  await survivor.sh(`systemctl stop etcd; mv ${DATA}/member /root/
+  await survivor.sh(`systemctl stop etcd; mv ${DATA}/member /root/; sudo -u etcd mkdir -p ${DATA}/member/wal.tmp
     sed -i 's/^ETCD_INITIAL_CLUSTER_STATE=.*/ETCD_INITIAL_CLUSTER_STATE=existing/' /etc/etcd/etcd.conf
     systemctl start etcd`);
   // It records the learner's ID.
@@ -153,7 +152,7 @@ it('refuses a full disk and another cluster’s data, and goes on once that is c
   await survivor.sh(`systemctl stop etcd; mv ${DATA} /root/own
     systemd-run --wait timeout 3 etcd --data-dir ${DATA} || true`);
   expect(await expectRefusal(RESCUE)).toContain('--other-cluster');
-  expect(await readdir(join(state.folder, 'rescued'))).toEqual([]);
+  expect(globSync('**/{.,}*.db*', { cwd: dirname(state.folder) })).toEqual([]);
 
   await survivor.sh(`rm -r ${DATA}; mount -t tmpfs -o size=1m none /var/tmp; mount -t tmpfs -o size=200m none /var/lib/etcd
     cp -a /root/own ${DATA}`);
