@@ -13,8 +13,13 @@ export interface Gap extends Run {
   closedMs: number;
 }
 
-export async function measureGap({ lab }: FilledCluster, verb: 'put' | 'get', work: () => Promise<unknown>) {
-  const endpoints = lab.hosts.map(({ address }) => `https://${address}:2379`);
+export async function measureGap(
+  { lab }: FilledCluster,
+  verb: 'put' | 'get',
+  work: () => Promise<unknown>,
+  hosts = lab.hosts,
+) {
+  const endpoints = hosts.map(({ address }) => `https://${address}:2379`);
   const command = lab.controller.command(process.execPath, [CLIENT, verb, ...endpoints]);
   const client = start(...command, { cwd: lab.controller.home, timeoutMs: 300_000 });
   const listTimes = (event: string) =>
@@ -40,6 +45,7 @@ export async function measureGap({ lab }: FilledCluster, verb: 'put' | 'get', wo
 export interface Gaps {
   wizard: readonly Gap[];
   script: readonly Gap[];
+  durable?: readonly Gap[];
 }
 
 export const gapRows = (what: string, { wizard, script }: Gaps): Row[] => [
@@ -49,7 +55,8 @@ export const gapRows = (what: string, { wizard, script }: Gaps): Row[] => [
 ];
 
 /** An election takes a random time, so this row compares what comes before it. */
-export function closedRow({ wizard, script }: Gaps): Row {
+export function closedRow({ wizard, script, durable }: Gaps): Row {
   const format = (gaps: readonly Gap[]) => `${median(gaps.map(({ closedMs }) => closedMs)).toFixed(0)} ms`;
-  return { what: '… until etcd listens again', measured: `${format(wizard)}; by hand ${format(script)}` };
+  const measured = `${format(wizard)}; by hand ${format(script)}${durable ? `, or ${format(durable)} with that script` : ''}`;
+  return { what: '… until etcd listens again', measured };
 }

@@ -37,21 +37,27 @@ async function putKeys({ lab, etcdctl }: FilledCluster, from: number, to: number
   }
 }
 
+const timeBrowser = (cluster: FilledCluster) => timeInDashboard(cluster, [['/', 'All keys']]);
+
 async function measureKeys(cluster: FilledCluster, runs: number) {
-  const { measure, exec, etcdctl, wizard } = cluster;
+  const { measure, exec, etcdctl } = cluster;
   const listKeys = [...etcdctl, 'get', '--prefix', '/data/', '--keys-only', '--limit'];
   return alternate(runs, {
     page: () => measure('keys', 'homelab', '/data/'),
     plainPage: () => exec([...listKeys, '100']),
     filter: () => measure('keys', 'homelab', '/data/', '--filter', FILTER),
     plainFilter: () => exec(['sh', '-c', `"$@" 30000 | grep -m 100 ${FILTER}`, 'sh', ...listKeys]),
-    app: () => timeInDashboard(cluster, [['/', 'All keys']]),
-    start: () => wizard(['--version']),
+    app: () => timeBrowser(cluster),
   });
 }
 
 export const keyBrowser = (runs: number, usualCount: number): Promise<Row[]> =>
   withFilledCluster({}, async (cluster) => {
+    await cluster.exec([...cluster.etcdctl, 'put', '/data/first', '']);
+    const single = await alternate(runs, {
+      command: () => cluster.measure('keys', 'homelab', '/data/'),
+      app: () => timeBrowser(cluster),
+    });
     const measureSize = async (from: number, to: number) => {
       await putKeys(cluster, from, to);
       return { size: `${to.toLocaleString('en')} keys`, ...(await measureKeys(cluster, runs)) };
@@ -61,11 +67,11 @@ export const keyBrowser = (runs: number, usualCount: number): Promise<Row[]> =>
       const baseline = job === 'filter' ? 'plainFilter' : 'plainPage';
       const toTiming = (times: typeof usual) => ({ size: times.size, wizard: times[job], plain: times[baseline] });
       const floor = floorRow(
-        `${usual.size}: the wizard’s start and that command`,
-        [usual.start, usual[baseline]],
+        `${usual.size}: that command, and the wizard with a single key`,
+        [job === 'app' ? single.app : single.command, usual[baseline]],
         usual[baseline],
       );
-      return [...featureRows(feature, tool, toTiming(usual), toTiming(tenfold)), ...(job === 'app' ? [] : [floor])];
+      return [...featureRows(feature, tool, toTiming(usual), toTiming(tenfold)), floor];
     };
     return [
       ...listRows('`keys`, the first page', '`etcdctl get --keys-only --limit`', 'page'),

@@ -26,6 +26,9 @@ restore_check='rm /run/etcd-wizard.lock'
 # A killed member neither waits for its clients nor hands over the leadership.
 kill='systemctl kill -s KILL etcd; systemctl stop etcd'
 swap="$kill; mv $data $data.old; mv $data.new $data; systemctl start etcd; $restore_check; rm -r $data.old"
+# With DURABLE set, a member stays disabled until its new data is on the disk, so that it survives a power cut.
+[ -z "${DURABLE-}" ] || swap="systemctl disable -q --no-reload etcd; $kill; mv $data $data.old; mv $data.new $data; sync -f $data
+  systemctl enable -q --now etcd; $restore_check; rm -r $data.old"
 token=by-hand-$RANDOM
 
 # Arguments: the name, the address, then the file and further flags.

@@ -11,6 +11,10 @@ const BY_HAND = fileURLToPath(new URL('../../bench/width/outage-by-hand.sh', imp
 const MEGABYTES = 30;
 
 const byHand = ({ exec, sshConfig }: FilledCluster, ...args: string[]) => exec(['bash', BY_HAND, sshConfig, ...args]);
+const durableByHand = ({ exec, sshConfig }: FilledCluster, ...args: string[]) =>
+  exec(['env', 'DURABLE=1', 'bash', BY_HAND, sshConfig, ...args]);
+
+const DURABLE = 'a script that also survives a power cut';
 
 /** @param prepare runs before each run, and is not measured */
 function compare(
@@ -57,9 +61,12 @@ async function compareUpgrades(cluster: FilledCluster, runs: number) {
 async function compareRestores(cluster: FilledCluster, runs: number) {
   const { lab, exec, etcdctl, measure } = cluster;
   await exec([...etcdctl.with(2, `https://${lab.host(0).address}:2379`), 'snapshot', 'save', 'file.db']);
-  return compare(cluster, runs, {
-    wizard: () => measure('snapshot', 'restore', 'homelab', 'file.db', '--over', 'homelab'),
-    script: () => byHand(cluster, 'restore', 'file.db', ...lab.hosts.map(({ name, address }) => `${name}=${address}`)),
+  const args = ['restore', 'file.db', ...lab.hosts.map(({ name, address }) => `${name}=${address}`)];
+  const measureWrites = (work: () => Promise<unknown>) => () => measureGap(cluster, 'put', work);
+  return alternate(runs, {
+    wizard: measureWrites(() => measure('snapshot', 'restore', 'homelab', 'file.db', '--over', 'homelab')),
+    script: measureWrites(() => byHand(cluster, ...args)),
+    durable: measureWrites(() => durableByHand(cluster, ...args)),
   });
 }
 
@@ -68,11 +75,12 @@ export const outageOfThree = (): Promise<Row[]> =>
     await cluster.fillTo(MEGABYTES);
     const restarts = await compareRestarts(cluster, 5);
     const upgrades = await compareUpgrades(cluster, 3);
-    const restores = await compareRestores(cluster, 7);
+    const restores = await compareRestores(cluster, 11);
     return [
       ...gapRows('restart of the leader of three', restarts),
       ...gapRows('upgrade of three members', upgrades),
       ...gapRows('restore of three members', restores),
+      floorRow(DURABLE, [restores.durable], restores.script),
       closedRow(restores),
     ];
   });
@@ -111,18 +119,21 @@ export const outageOfRescue = (): Promise<Row[]> =>
       await loseQuorum();
       const { promise: ended, resolve } = Promise.withResolvers<unknown>();
       const [read, write] = await Promise.all([
-        measureGap(cluster, 'get', () => ended),
+        measureGap(cluster, 'get', () => ended, [survivor]),
         measureGap(cluster, 'put', () => work().finally(() => resolve(undefined))),
       ]);
       return { ...read, write };
     };
-    const gaps = await alternate(3, {
+    const args = ['rescue', `${survivor.name}=${survivor.address}`];
+    const gaps = await alternate(7, {
       wizard: measure(() => cluster.measure(...rescue)),
-      script: measure(() => byHand(cluster, 'rescue', `${survivor.name}=${survivor.address}`)),
+      script: measure(() => byHand(cluster, ...args)),
+      durable: measure(() => durableByHand(cluster, ...args)),
     });
     const [wizard, script] = [gaps.wizard.map(({ write }) => write), gaps.script.map(({ write }) => write)];
     return [
       ...gapRows('rescue, for a reader', gaps),
+      floorRow(DURABLE, [gaps.durable], gaps.script),
       closedRow(gaps),
       timeRow('baseline: rescue by hand, from the command to the first write', script),
       timeRow('**rescue**, from the command to the first write', wizard),

@@ -43,17 +43,26 @@ async function deleteKeys(cluster: FilledCluster, prefix: string): Promise<void>
   throw new Error('the deleted keys freed too little space');
 }
 
+/** From the new member's start until it reports ready. It is etcd's own time, and often has a wait of 7 seconds. */
+async function timeJoin({ lab }: FilledCluster): Promise<Run> {
+  const readMs = async (event: string) =>
+    Number(await lab.host(3).sh(`systemctl show etcd --value -p ${event}TimestampMonotonic`)) / 1000;
+  return { elapsedMs: (await readMs('ActiveEnter')) - (await readMs('ExecMainStart')) };
+}
+
 async function measureWizard(cluster: FilledCluster, megabytes: number) {
   const { lab, measure, fillTo } = cluster;
   await fillTo(megabytes);
   const upgrade = await measure('upgrade', 'homelab', '--to', (await release('3.6')).version, '--json');
   await sleep(CONNECTED_MS);
   const add = await measure('member', 'add', 'homelab', 'pi4', '--address', lab.host(3).address);
+  const join = await timeJoin(cluster);
   await tightenQuota(cluster);
   await deleteKeys(cluster, HALF);
+  const defragPlan = await cluster.wizard(['defrag', 'homelab', '--dry-run'], 2);
   const defrag = await measure('defrag', 'homelab');
   if (!defrag.stdout.includes('Reclaimed')) throw new Error(`nothing was defragmented:\n${defrag.stdout}`);
-  return { upgrade, add, defrag };
+  return { upgrade, add, join, defragPlan, defrag };
 }
 
 async function measureApp(cluster: FilledCluster, megabytes: number): Promise<Run> {
@@ -76,13 +85,16 @@ async function measureByHand(cluster: FilledCluster, megabytes: number) {
   const upgrade = await runByHand(cluster, 'upgrade', `${env.ETCD_WIZARD_RELEASES}/v${version}/${name}.tar.gz`);
   await sleep(CONNECTED_MS);
   const add = await runByHand(cluster, 'add', lab.host(3).address);
+  const join = await timeJoin(cluster);
   const addSnapshot = await runByHand(cluster, 'snapshot-by-requests');
   await deleteKeys(cluster, HALF);
   const defrag = await exec([...etcdctl, '--command-timeout=120s', 'defrag', '--cluster']);
-  return { upgrade: [upgrade, upgradeSnapshot], add: [add, addSnapshot], defrag: [defrag] };
+  return { upgrade: [upgrade, upgradeSnapshot], add: [add, addSnapshot], join, defrag: [defrag] };
 }
 
 const sum = (runs: readonly Run[]): Run => ({ elapsedMs: runs.reduce((total, run) => total + run.elapsedMs, 0) });
+
+const subtract = (run: Run, part: Run): Run => ({ elapsedMs: run.elapsedMs - part.elapsedMs });
 
 export async function upkeep(usualMb: number): Promise<Row[]> {
   const measureSize = async (megabytes: number) => ({
@@ -90,12 +102,11 @@ export async function upkeep(usualMb: number): Promise<Row[]> {
     ...(await withFilledCluster(CLUSTER, async (cluster) => ({
       wizard: await measureWizard(cluster, megabytes),
       app: megabytes === usualMb ? [await measureApp(cluster, megabytes)] : [],
-      floor: [await cluster.wizard(['--version']), await cluster.onHosts('true')],
     }))),
     byHand: await withFilledCluster(CLUSTER, (cluster) => measureByHand(cluster, megabytes)),
   });
   const [usual, tenfold] = [await measureSize(usualMb), await measureSize(10 * usualMb)];
-  const listRows = (job: keyof typeof usual.wizard, feature: string, tool: string) => {
+  const listRows = (job: 'upgrade' | 'add' | 'defrag', feature: string, tool: string) => {
     const toTiming = ({ size, wizard, byHand }: typeof usual) => ({
       size,
       wizard: [wizard[job]],
@@ -105,22 +116,28 @@ export async function upkeep(usualMb: number): Promise<Row[]> {
   };
   const requestRows = [usual, tenfold].flatMap(({ size, wizard, byHand }) => {
     const requests = timeStep(wizard.upgrade, 'raft-snapshot');
-    const rest = { elapsedMs: wizard.upgrade.elapsedMs - requests.elapsedMs };
+    const rest = subtract(wizard.upgrade, requests);
     return [
       timeRow(`… floor, ${size}: the 100,000 requests that cause a Raft snapshot`, [requests]),
       ratioRow('… without them, against that script without its extra restarts', [rest], byHand.upgrade.slice(0, 1), 2),
     ];
   });
+  const joinRows = [usual, tenfold].flatMap(({ size, wizard, byHand }) => [
+    timeRow(`… floor, ${size}: etcd’s own time to join`, [wizard.join]),
+    timeRow('… that time in the script’s run', [byHand.join]),
+    ratioRow('… both without it', [subtract(wizard.add, wizard.join)], [subtract(sum(byHand.add), byHand.join)], 2),
+  ]);
   return [
     ...listRows('upgrade', '`upgrade` from 3.5 to 3.6', 'a rolling upgrade by hand'),
     ...requestRows,
     ...listRows('add', '`member add`', 'a by-hand script'),
+    ...joinRows,
     ...listRows('defrag', '`defrag`', '`etcdctl defrag --cluster`'),
     timeRow(`… in the app, ${usual.size}`, usual.app),
     ratioRow('… against `etcdctl defrag --cluster`', usual.app, usual.byHand.defrag, 2),
     floorRow(
-      `${usual.size}: that command, the wizard’s start, and ssh logins to read the free space`,
-      [usual.byHand.defrag, [sum(usual.floor)]],
+      `${usual.size}: that command, and \`--dry-run\`, which checks the health and the free space`,
+      [usual.byHand.defrag, [usual.wizard.defragPlan]],
       usual.byHand.defrag,
     ),
   ];
