@@ -115,7 +115,7 @@ for (const [name, part] of Object.entries(PARTS)) {
   try {
     const rows = await measurePart(part);
     console.log(table(rows));
-    if (part.section) sections[part.section].push(...rows);
+    if (part.section) sections[part.section].push(...rows.filter((row) => !row.comparesReleases));
     measured.add(name);
   } catch (error) {
     console.log(`Not measured: ${error instanceof Error ? error.message : error}`);

@@ -7,6 +7,8 @@ export interface Row {
   /** Absent for a baseline or a figure that only explains another. */
   bar?: string;
   met?: boolean;
+  /** Such a row is printed, but stays out of the manual. */
+  comparesReleases?: true;
 }
 
 export interface Run {

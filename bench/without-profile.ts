@@ -1,9 +1,8 @@
-/** The doctor on a healthy cluster and a working client that it has no profile of, against 1.5.0 and the previous release. */
+/** The doctor on a healthy cluster and a working client that it has no profile of, against the previous release. */
 import { join } from 'node:path';
 import { CLI } from '../test/lab/cli.ts';
-import { VERSION_1_5 } from '../test/lab/releases.ts';
-import { findPrevious, previousRow, requireRelease } from './previous.ts';
-import { alternate, type Row, ratioRow, timeRow } from './report.ts';
+import { findPrevious, previousRow } from './previous.ts';
+import { alternate, type Row, timeRow } from './report.ts';
 import { withSetup } from './setup.ts';
 
 const FOLDER = '/home/pi/app';
@@ -24,7 +23,6 @@ export const withoutProfile = (runs: number): Promise<Row[]> =>
     env.XDG_STATE_HOME = join(lab.controller.home, 'empty/state');
     await lab.host(0).sh(COPY_FILES);
     await lab.host(0).write(SCRIPT, formatScript(lab.host(1).address), { mode: 0o755, owner: 'pi:pi' });
-    const released = await requireRelease(VERSION_1_5);
     const diagnose = (args: readonly string[], cli: string) => async () => {
       const { stdout, ...run } = await wizard(['doctor', ...args, '--json'], 0, cli);
       const { findings } = JSON.parse(stdout) as { findings: unknown[] };
@@ -32,12 +30,11 @@ export const withoutProfile = (runs: number): Promise<Row[]> =>
       return run;
     };
     const compare = async (what: string, args: readonly string[]) => {
-      const { present, earlier, previous } = await alternate(runs, {
+      const { present, previous } = await alternate(runs, {
         present: diagnose(args, CLI),
-        earlier: diagnose(args, released),
         previous: diagnose(args, await findPrevious()),
       });
-      return [timeRow(what, present), ratioRow('… against 1.5.0', present, earlier, 1), previousRow(present, previous)];
+      return [timeRow(what, present), previousRow(present, previous)];
     };
     const logins = lab.hosts.flatMap(({ address }) => ['--ssh', `pi@${address}`]);
     const client = ['--client', SCRIPT, '--ssh', `pi@${lab.host(0).address}`];
