@@ -55,8 +55,7 @@ it.skipIf(!hasKubelet)('are adopted from a member without the CA’s key, and ke
 it.skipIf(!hasKubelet)(
   'save their data by the programs of their own container, without root’s rights',
   async () => {
-    const scheduled = await lab.run(['snapshot', 'schedule', 'pods', '--every', '1h', '--yes']);
-    expect(scheduled, scheduled.stdout + scheduled.stderr).toMatchObject({ code: 0 });
+    // The replay after the adoption has taken the first backup.
     for (const host of lab.hosts)
       expect(await host.sh('ls /var/backups/etcd-snapshots/pods')).toMatch(/^pods-\S+\.db\n$/);
     // Also within the limits that systemd sets to the timer's service.

@@ -145,9 +145,9 @@ describe('home screen', () => {
     await screen.type(`$EW${REPORT_END}`);
     await screen.shows(/homelab +▲ settings +are invalid; c to fix/);
     await screen.press('c');
-    await screen.shows(
-      /❯ homelab +● healthy[\s\S]*Saved\. To preview the changes on the hosts: etcd-wizard plan homelab/,
-    );
+    await screen.shows(/Nothing to do.*continue/s);
+    await screen.press('Enter');
+    await screen.shows(/❯ homelab +● healthy/);
     expect(await readFile(file, 'utf8')).toBe(before);
     await screen.press('q');
     await expectPrompt(screen, 0);
