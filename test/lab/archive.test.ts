@@ -19,6 +19,12 @@ import { countWrites } from './while-writing.ts';
 const LIB = '/usr/local/lib/etcd-wizard';
 const WATCHED = ['/etc/etcd', '/etc/systemd/system', '/usr/local', '/var/backups', '/run/etcd-wizard.lock'];
 
+function withLimitedClient(profile: string): string {
+  const file = parse(profile);
+  const clients = [{ commonName: 'root' }, { commonName: 'app', access: [{ prefix: '/app/', may: 'write' }] }];
+  return stringify({ ...file, certificates: { ...file.certificates, clients } });
+}
+
 describe('guide 002: etcd from release archives', () => {
   let lab: Lab;
   let old: Release;
@@ -184,9 +190,7 @@ describe('guide 002: etcd from release archives', () => {
   });
 
   it('upgrades to the next minor version one member at a time while writes continue, with limited clients', async () => {
-    const file = parse(await readFile(stored(), 'utf8'));
-    const clients = [{ commonName: 'root' }, { commonName: 'app', access: [{ prefix: '/app/', may: 'write' }] }];
-    await writeFile(stored(), stringify({ ...file, certificates: { ...file.certificates, clients } }));
+    await writeFile(stored(), withLimitedClient(await readFile(stored(), 'utf8')));
     await run('replay', 'k8s-etcd', '--yes');
     for (const name of ['root', 'app']) await run('certs', 'export', 'k8s-etcd', '--client', name, '--out', name);
     const expectLimits = async () => {
@@ -239,7 +243,7 @@ describe('guide 002: etcd from release archives', () => {
     await must('tar', ['-czf', `${next.name}.tar.gz`, next.name], { cwd: again });
     await writeFile(join(again, 'SHA256SUMS'), await must('sha256sum', [`${next.name}.tar.gz`], { cwd: again }));
     const repacked = await profile('k8s-etcd.yaml', next, (text) =>
-      fromFile(next.name)(text).replaceAll('archives/', 'again/'),
+      withLimitedClient(fromFile(next.name)(text).replaceAll('archives/', 'again/')),
     );
     const killed = lab.controller.start(['replay', repacked, '--yes']);
     const staged = () => lab.host(0).sh(`ls -A ${LIB} | grep -c '^\\.etcd' || true`);
