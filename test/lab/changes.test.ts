@@ -190,7 +190,7 @@ describe('replay of a running cluster', () => {
     );
     for (const host of lab.hosts)
       expect(await host.sh('ls -A /etc/etcd; ls -A /etc/systemd/system | grep etcd')).toBe(
-        'etcd.conf\nssl\netcd.service\n',
+        'etcd.conf\nrevoked.crl\nssl\netcd.service\n',
       );
     await expectUnchanged();
   });
