@@ -13,6 +13,7 @@ const listAnswers = (ca: OwnersCa): Answer[] => [
   [/y they match|y it matches|y apply|y yes|y it is mine/, 'y'],
   [/^\? .*passphrase for the file.*/im, `${PASSPHRASE}\r`],
   [/^\? Confirm passphrase.*/m, `${PASSPHRASE}\r`],
+  [/^ (?:Choose a passphrase for the new CA key|Confirm passphrase).*/m, `${CA_PASSPHRASE}\r`],
   [/^[? ] ?Passphrase (?:for|of) .*/m, `${CA_PASSPHRASE}\r`],
   [/^[? ] ?.*Token for Vault.*/im, `${ca.variables.VAULT_TOKEN}\r`],
   [/type the cluster name, homelab[^\n]*(?:\n.*){0,24}?(?:esc.*|:)$/i, 'homelab\r'],
