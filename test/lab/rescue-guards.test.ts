@@ -26,8 +26,8 @@ beforeEach(async () => {
   survivor = lab.host(0);
   others = lab.hosts.slice(1);
   state = new ClusterState(join(lab.controller.home, '.local/state/etcd-wizard'), 'homelab');
-  // An earlier release has to read the profile.
-  await buildCluster(lab, { snapshots: undefined });
+  // 1.4.0 cannot read `false`, and turns backups off without this section.
+  await buildCluster(lab, { snapshots: { keep: 5 } });
   await write(survivor);
 }, timeout);
 afterEach(() => lab.stop());
