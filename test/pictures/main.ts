@@ -76,12 +76,7 @@ try {
   await answer();
   await screen.shows(/[3-9]\d %/);
   await take('progress');
-  await screen.shows(/✓ \S+ is healthy: /);
-  await screen.press('b');
-  await next(/❯ Back up daily/);
-  await screen.shows(/Press y to apply/);
-  await screen.press('y');
-  await next(/Daily backups are on/);
+  await next(/✓ \S+ is healthy: /);
   await screen.resize(110, 32);
   await screen.shows(/Recent events/);
   // Fills the latency graph.
