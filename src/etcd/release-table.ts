@@ -21,7 +21,7 @@ interface ReleaseTable {
 }
 
 export const RELEASE_TABLE: ReleaseTable = {
-  date: '2027-01-04',
+  date: '2027-01-08',
   lines: [
     { latest: '3.3.27', ended: '2021-10-15' },
     { latest: '3.4.45', ended: '2026-06-01' },
