@@ -1,5 +1,16 @@
 /** Guards against YAML that would take all memory, or end the process. */
-import { type Document, isAlias, isNode, Lexer, Parser, visit } from 'yaml';
+import {
+  Alias,
+  type Document,
+  isAlias,
+  isNode,
+  Lexer,
+  Parser,
+  type Scalar,
+  visit,
+  type YAMLMap,
+  type YAMLSeq,
+} from 'yaml';
 import { t } from './language.ts';
 import { MAX_COUNT } from './limits.ts';
 
@@ -45,16 +56,25 @@ export function findExceededLimit(text: string, levels = MAX_COUNT.yamlLevels): 
 
 export const TOO_MANY_ALIASES = t`The aliases (*name) expand too much: the limit is ${MAX_COUNT.yamlAliases} repetitions. Write out the repeated parts.`;
 
-/** The name of the first alias inside its own anchor, which would expand forever. */
-export function findEndlessAlias(document: Document): string | undefined {
-  let aliasName: string | undefined;
-  // The library's `resolve` would search the whole document for each alias.
-  const anchors = new Map<string, unknown>();
+type Anchored = Scalar | YAMLMap | YAMLSeq;
+
+/**
+ * Call this before `toJS`. It gives each alias its anchor, for which the library would search the whole document.
+ * @returns the name of the first alias inside its own anchor, which would expand forever
+ */
+export function linkAliases(document: Document): string | undefined {
+  let endlessName: string | undefined;
+  const anchors = new Map<string, Anchored>();
   visit(document, (_key, node, path) => {
     if (isNode(node) && !isAlias(node) && node.anchor !== undefined) anchors.set(node.anchor, node);
-    if (!isAlias(node) || !path.some((outer) => outer === anchors.get(node.source))) return undefined;
-    aliasName = node.source;
+    const anchored = isAlias(node) ? anchors.get(node.source) : undefined;
+    if (!isAlias(node) || anchored === undefined) return undefined;
+    // With a context, the library also counts the repetitions.
+    node.resolve = (_, context) =>
+      context ? Alias.prototype.resolve.call(node, document, { ...context, aliasResolveCache: [anchored] }) : anchored;
+    if (!path.includes(anchored)) return undefined;
+    endlessName = node.source;
     return visit.BREAK;
   });
-  return aliasName;
+  return endlessName;
 }

@@ -8,7 +8,7 @@ import { t } from '../base/language.ts';
 import { MAX_BYTES, MAX_COUNT } from '../base/limits.ts';
 import { quote } from '../base/quote.ts';
 import { keepNamesReadable } from '../base/secrets/known.ts';
-import { findEndlessAlias, hasMoreValues, isNestedTooDeeply, TOO_MANY_ALIASES } from '../base/yaml-limits.ts';
+import { hasMoreValues, isNestedTooDeeply, linkAliases, TOO_MANY_ALIASES } from '../base/yaml-limits.ts';
 import { findNumberText, keepNumberTexts } from '../base/yaml-numbers.ts';
 import { formatLine, formatValue, HIDDEN_VALUE, shorten } from './format-value.ts';
 import { normalizeValues } from './normalize.ts';
@@ -160,7 +160,7 @@ function parseYaml(
   const errors = [...document.errors, ...document.warnings];
   if (errors.length > 0) fail(t`is not valid YAML`, explainSyntaxErrors(text, errors, lines, formatLine).join('\n'));
   if (document.contents === null) fail(t`is empty`, whenEmpty);
-  const endlessAlias = findEndlessAlias(document);
+  const endlessAlias = linkAliases(document);
   if (endlessAlias !== undefined)
     fail(
       t`cannot be read`,

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { parseDocument } from 'yaml';
-import { findEndlessAlias, hasMoreValues, isNestedTooDeeply } from '../../src/base/yaml-limits.ts';
+import { hasMoreValues, isNestedTooDeeply, linkAliases } from '../../src/base/yaml-limits.ts';
 
 it.each([
   ['a: 1\nb: 2\n', 4, false],
@@ -33,5 +33,5 @@ it.each([
   // The alias means the earlier of two.
   ['a: &x 1\nb: &x [*y]\n', undefined],
 ])('%j has the endless alias %s', (text, expected) => {
-  expect(findEndlessAlias(parseDocument(text))).toBe(expected);
+  expect(linkAliases(parseDocument(text))).toBe(expected);
 });

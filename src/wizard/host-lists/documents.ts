@@ -5,7 +5,7 @@ import { cleanLine } from '../../base/clean.ts';
 import { t } from '../../base/language.ts';
 import { MAX_COUNT } from '../../base/limits.ts';
 import { isObject } from '../../base/objects.ts';
-import { findEndlessAlias, findExceededLimit, TOO_MANY_ALIASES } from '../../base/yaml-limits.ts';
+import { findExceededLimit, linkAliases, TOO_MANY_ALIASES } from '../../base/yaml-limits.ts';
 import { keepNumberTexts } from '../../base/yaml-numbers.ts';
 import { isObservedTitle } from './evidence.ts';
 import { findRole } from './groups.ts';
@@ -32,7 +32,7 @@ export const readDocument: ListReader = (text) => {
     // The parser marks a text without any document with the field `empty`.
     for (const document of 'empty' in documents ? [] : documents) {
       if (document.errors.length > 0) break;
-      const endless = findEndlessAlias(document);
+      const endless = linkAliases(document);
       if (endless !== undefined)
         return { problem: t`The alias *${cleanLine(endless)} refers to itself, which would loop forever.` };
       keepNumberTexts(document);
