@@ -15,6 +15,10 @@ export const MAX_BYTES = {
   /** A company's known_hosts may list tens of thousands of hosts. */
   settings: 64 * MIB,
   clientConfig: 512 * KIB,
+  /** A longer text is taken for a log, and not searched for a client's settings. */
+  pastedConfig: 100 * KIB,
+  /** The start of a log that is kept as text, to find its cluster and etcd's settings. */
+  keptLog: 256 * KIB,
   /** Logs are streamed, so this only ends an endless one. */
   log: 4096 * MIB,
   logLine: 64 * MIB,
@@ -46,6 +50,8 @@ export const MAX_COUNT = {
   logLines: 8000,
   /** The relevant part of a line comes first. */
   logLineCharacters: 8192,
+  /** A longer text is taken for a log, and not searched for settings and the output of commands. */
+  pasteLines: 5000,
   inventoryHosts: 1000,
   sshAliases: 200,
   /** As in ssh. */
@@ -56,7 +62,7 @@ export const MAX_COUNT = {
   archiveEntries: 10_000,
 };
 
-/** For a client's configuration. Deeper nesting is refused; the rest of a longer list is reported as unchecked. */
+/** For a client's configuration. Deeper nesting and more aliases are refused; the rest of a longer list is reported as unchecked. */
 export const MAX_READ = {
   connections: 500,
   containers: 100,
@@ -65,8 +71,10 @@ export const MAX_READ = {
   blockLevels: 20,
   blockSettings: 200,
   yamlSettings: 2000,
+  aliasedValues: 20_000,
   shellLevels: 30,
   shellVariables: 200,
   shellWords: 1000,
+  expandedCharacters: 1_000_000,
   sourcedFiles: 20,
 };

@@ -35,6 +35,10 @@ const listRows = (): [input: string, limit: string][] => [
     `${size('clientConfig')}, ${count('clientEndpoints')} etcd endpoints`,
   ],
   ['A log for `doctor --explain`', `${size('log')}, ${size('logLine')} in a line`],
+  [
+    'Settings and commands in such a log; a longer one is read only as a log',
+    `${count('pasteLines')} lines; ${size('pastedConfig')} for a client’s settings, the first ${size('keptLog')} for etcd’s`,
+  ],
   ['A paste into the doctor’s text field', `${count('pastedCharacters')} characters`],
   ['A pack, or a recovery kit without its snapshot', `${size('pack')}, also after unpacking`],
   ['A file in the state folder', size('state')],

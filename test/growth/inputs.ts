@@ -38,6 +38,8 @@ const ETCDCTL = 'etcdctl --endpoints=https://ADDRESS:2379 get NAME\n';
 /** By the file's name and the shape. */
 export const CLIENT_FILES: Record<string, Shape> = {
   'job.sh, commands': { head: '#!/bin/sh\nexport ETCDCTL_CACERT=/ca.pem\n', row: ETCDCTL },
+  'job.sh, commands and assignments': { head: '#!/bin/sh\n', row: `export ETCDCTL_CACERT=/NAME.pem\n${ETCDCTL}` },
+  'job.sh, a list of addresses': { head: 'etcdctl --endpoints=', row: 'https://ADDRESS:2379,' },
   'job.sh, one long line': { head: 'etcdctl', row: ' --endpoints=https://ADDRESS:2379' },
   'job.sh, an unclosed quote': { head: 'etcdctl get "a\n', row: 'echo NAME\n' },
   'job.sh, another program': { head: '#!/bin/sh\nexport CA=/ca.pem\n', row: 'app --etcd=https://ADDRESS:2379\n' },
@@ -51,7 +53,17 @@ export const CLIENT_FILES: Record<string, Shape> = {
     head: 'scrape_configs:\n',
     row: '- job_name: NAME\n  static_configs: [{targets: [ADDRESS:2379]}]\n',
   },
+  'prometheus.yml, unknown keys': {
+    head: 'scrape_configs:\n- job_name: etcd\n  static_configs: [{targets: [kv1:2379]}]\n',
+    row: '  NAME: a\n',
+  },
+  'patroni.yml, aliases': { head: PATRONI, row: 'NAME: &NAME [a]\nxNAME: *NAME\n' },
   'compose.yaml, services': { head: 'services:\n', row: `  NAME:\n    image: a\n    command: ${ETCDCTL}` },
+  'compose.yaml, shared variables': {
+    head: 'x-a: &a\n',
+    row: '  NAME: a\n',
+    tail: `services:\n  a:\n    environment: *a\n    command: ${ETCDCTL}`,
+  },
   'app.json, one long line': { head: '{', row: '"NAME":"/NAME.pem",', tail: '"etcd":"https://kv1:2379"}' },
   'app.toml, sections': { head: '[etcd]\nurl = "https://kv1:2379"\n', row: '[NAME]\nca = "/NAME.pem"\n' },
   'nginx.conf, locations': { head: 'server {\n', row: 'location /NAME { proxy_pass ADDRESS:2379; }\n', tail: '}' },
@@ -62,12 +74,15 @@ export const CLIENT_FILES: Record<string, Shape> = {
   'app.go, unclosed calls': { head: 'clientv3.New(clientv3.Config{\n', row: 'Endpoints: []string{"ADDRESS:2379",\n' },
 };
 
+const ALIASES = '{ ansible_host: &NAME ADDRESS, a: &xNAME [*NAME], b: *xNAME }';
+
 export const HOST_LISTS: Record<string, Shape> = {
   'typed lines': { row: 'pi@ADDRESS\n' },
   '/etc/hosts': { head: '127.0.0.1 localhost\n', row: 'ADDRESS NAME.lan NAME\n' },
   'a table with a repeated host': { head: 'Name;IP\n', row: 'a;10.0.0.1\n' },
   'an INI inventory': { row: '[NAME]\nNAME ansible_host=ADDRESS\n' },
   'a YAML inventory': { head: 'all:\n  hosts:\n', row: '    NAME: { ansible_host: ADDRESS }\n' },
+  'YAML aliases': { head: 'all:\n  hosts:\n', row: `    NAME: ${ALIASES}\n` },
   'broken JSON in one line': { head: '{"hosts": [', row: '"ADDRESS"] ' },
   'one long line': { head: 'a b c d e f\n', row: 'NAME,ADDRESS ' },
 };
@@ -79,6 +94,7 @@ export const PROFILES: Record<string, Shape> = {
   'a repeated field': { head: PROFILE, row: 'NAME: 1\n', tail: 'name: lab\n' },
   flags: { head: `${PROFILE}etcd:\n  extraArgs:\n`, row: '    NAME: a\n' },
   'errors in one long line': { head: `${PROFILE}a: [`, row: '"NAME"] ' },
+  aliases: { head: PROFILE, row: `NAME: ${ALIASES}\n` },
   'reused anchors': { head: PROFILE, row: 'NAME: &a [&a b, *a]\n', tail: 'last: *missing\n' },
 };
 

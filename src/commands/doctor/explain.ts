@@ -17,11 +17,6 @@ import type { Diagnosis } from '../../doctor/types.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { createPrompter } from '../../frontends/plain/prompter.ts';
 
-/**
- * How much of the input is kept as text. It is enough for etcd's settings and the error, which a later inspection uses.
- */
-const MAX_KEPT_BYTES = 256 * 1024;
-
 export interface Explanation {
   evidence: Evidence;
   diagnosis: Diagnosis;
@@ -56,7 +51,7 @@ async function explainChunks(chunks: AsyncIterable<Buffer>): Promise<Explanation
   let size = 0;
   async function* keepStart() {
     for await (const chunk of chunks) {
-      if (size < MAX_KEPT_BYTES) keptChunks.push(Buffer.from(chunk));
+      if (size < MAX_BYTES.keptLog) keptChunks.push(Buffer.from(chunk));
       size += chunk.length;
       yield chunk;
     }

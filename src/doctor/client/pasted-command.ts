@@ -5,24 +5,21 @@
 import type { Edit } from '../edit.ts';
 import { isFreeOfSecrets } from './apply-edits.ts';
 
-/** The most characters of a paste that are searched. */
-const MAX_SEARCHED = 100_000;
 /**
  * An etcdctl command at the start of a line or after a shell prompt, with sudo, variables, `docker exec` and its continuation lines.
  * For example, all after "$ " in `pi@pi1:~$ sudo ETCDCTL_API=3 /usr/bin/etcdctl member list`.
  */
 const ETCDCTL_COMMAND =
-  /(?:^|[$#%] )((?:sudo |[A-Z_]+=\S* )*(?:(?:docker|podman)(?:[- ]compose)? (?:\S+ ){0,6}?exec (?:\S+ ){1,12}?)?(?:[\w./-]*\/)?etcdctl (?:-|(?:member|endpoint|get|put|del|snapshot|alarm)\b)(?:.*\\\n)*.*)/m;
+  /(?:^|[$#%] )((?:sudo |[A-Z_]+=\S* ){0,99}(?:(?:docker|podman)(?:[- ]compose)? (?:\S+ ){0,6}?exec (?:\S+ ){1,12}?)?(?:[\w./-]*\/)?etcdctl (?:-|(?:member|endpoint|get|put|del|snapshot|alarm)\b)(?:.*\\\n)*.*)/m;
 
-export const findEtcdctlCommand = (text: string): string | undefined =>
-  ETCDCTL_COMMAND.exec(text.slice(-MAX_SEARCHED))?.[1];
+export const findEtcdctlCommand = (text: string): string | undefined => ETCDCTL_COMMAND.exec(text)?.[1];
 
 /**
  * An etcdctl, curl or wget command, in the same positions as `ETCDCTL_COMMAND`. The tools' error messages do not match,
  * because those have a colon after the name.
  */
 const TOOL_COMMAND =
-  /(?:^ *|[$#%] )((?:sudo |[A-Z_]+=\S* )*(?:(?:docker|podman)(?:[- ]compose)? (?:\S+ ){0,6}?exec (?:\S+ ){1,12}?)?(?:[\w./-]*\/)?(?:etcdctl|curl|wget) (?:.*\\\r?\n)*.*)/m;
+  /(?:^ *|[$#%] )((?:sudo |[A-Z_]+=\S* ){0,99}(?:(?:docker|podman)(?:[- ]compose)? (?:\S+ ){0,6}?exec (?:\S+ ){1,12}?)?(?:[\w./-]*\/)?(?:etcdctl|curl|wget) (?:.*\\\r?\n)*.*)/m;
 
 function splitAtCommand(text: string) {
   const [before, command, ...rest] = text.split(TOOL_COMMAND);
@@ -56,7 +53,7 @@ const INTERPRETER = /^(?:python[\d.]*|node(?:js)?|tsx|(?:ba|da|a|z)?sh|ruby|perl
 
 /** @returns a line like `python app.py` that begins a pasted text, or follows a shell prompt in it */
 export function findScriptCommand(text: string): string | undefined {
-  const lines = text.slice(0, MAX_SEARCHED).trim().split('\n');
+  const lines = text.trim().split('\n');
   // A prompt is up to 200 characters followed by "$ ", "# " or "% ".
   const typed = lines.flatMap((line, index) => /^.{0,200}?[$#%] (.+)/.exec(line)?.[1] ?? (index === 0 ? line : []));
   // Without a file extension, "node is not ready" would count.

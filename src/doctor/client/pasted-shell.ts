@@ -5,8 +5,6 @@ import { readPrompt } from '../printed/split.ts';
 import type { ClientShell } from './evidence.ts';
 import { findScript } from './pasted-command.ts';
 
-/** The most characters at the start of a paste that are searched. */
-const MAX_SEARCHED = 100_000;
 const USER = /(\w[\w.-]{0,31})@/;
 /** The absolute or "~" path in a prompt. Red Hat's prompt has only the last part of the path, which does not match. */
 const FOLDER = /(?:^|[: ])((?:\/|~(?![\w.-]))[^\s#$%>\]]*)/;
@@ -27,7 +25,7 @@ function runsFile(command: string, file: string): boolean {
  * @returns undefined if no prompt stands before the client's command
  */
 export function findPastedShell(text: string, script?: string): ClientShell | undefined {
-  for (const row of text.slice(0, MAX_SEARCHED).split('\n')) {
+  for (const row of text.split('\n')) {
     const line = row.trim();
     // The text after the prompt. A comment yields none, because readPrompt accepts a bare "#" as a prompt only before a
     // known program.

@@ -30,7 +30,6 @@ export interface UserEvidence {
   client: Pick<ClientEvidence, 'ca' | 'certificate'>;
 }
 
-const MAX_CHARACTERS = 512 * 1024;
 const URL_FLAGS = ['listen-client-urls', 'advertise-client-urls', 'listen-peer-urls', 'initial-advertise-peer-urls'];
 
 /**
@@ -39,7 +38,7 @@ const URL_FLAGS = ['listen-client-urls', 'advertise-client-urls', 'listen-peer-u
  */
 export function selectClusters(all: readonly Candidate[], evidence: UserEvidence): readonly Candidate[] {
   const { instance = '', fellows, client } = evidence;
-  const text = (evidence.text ?? '').slice(0, MAX_CHARACTERS);
+  const text = evidence.text ?? '';
   const words = splitWords(text);
   const isTextEtcdSettings = isMemberSettings(text);
   const endpoints = evidence.endpoints.flatMap((url) => parseUrl(url) ?? parseUrl(`https://${url}`) ?? []);

@@ -14,8 +14,6 @@ const MAX_TEXT = 8_000_000;
 const MAX_OF_A_KIND = 100;
 /** For each line, the row numbers of this many last occurrences are kept. */
 const MAX_OCCURRENCES = 32;
-/** Up to this length a text counts as a paste, whose rows are kept because it may also show commands and settings. */
-const MAX_PASTE_ROWS = 5_000;
 /** Up to this length, rows that a terminal or a web form has broken are joined again. */
 const MAX_BROKEN_ROWS = 400;
 /** The most characters that are buffered while a row's end is awaited. */
@@ -81,7 +79,7 @@ export class LogCollector {
     const row = this.#pasteRows === undefined ? rawRow : this.#hideInPaste(rawRow);
     if (
       this.#pasteRows !== undefined &&
-      this.#pasteRows.push({ text: row.slice(0, MAX_ROW_CHARACTERS), width: rawRow.length }) > MAX_PASTE_ROWS
+      this.#pasteRows.push({ text: row.slice(0, MAX_ROW_CHARACTERS), width: rawRow.length }) > MAX_COUNT.pasteLines
     )
       this.#pasteRows = undefined;
     if (row.trim() === '') return;

@@ -1,5 +1,6 @@
 /** Tells etcd's own settings from those of a client. */
 
+import { MAX_BYTES } from '../../base/limits.ts';
 import { splitShellWords } from '../../base/shell-words.ts';
 import { ETCD_PROGRAM, runsEtcd } from '../../etcd/launch-config.ts';
 import { listContainers } from '../client/read/containers.ts';
@@ -7,9 +8,6 @@ import { readClientConfigs } from '../client/read/index.ts';
 import { createSource } from '../client/read/source.ts';
 import { getChild, getText, type YamlNode } from '../client/read/yaml.ts';
 import { readPastedMembers } from './pasted-settings.ts';
-
-/** Far more than any member's settings. */
-const MAX_CHARACTERS = 512 * 1024;
 
 /**
  * Flags that only etcd has. cert-file and key-file are missing, because clients such as Calico read those variables
@@ -27,7 +25,7 @@ const STARTS_ETCD = /^\s*ExecStart=(?:\S{0,200}\/)?etcd(?:\s+[-$\\]|\s*$)|(?:^|[
  * @param fileName the text is the content of this file
  */
 export function isMemberSettings(text: string, fileName?: string): boolean {
-  if (text.length > MAX_CHARACTERS) return false;
+  if (text.length > MAX_BYTES.clientConfig) return false;
   const source = createSource(text, { fileName });
   const containers = listContainers(source).map(({ node }) => node);
   if (containers.length > 0) {

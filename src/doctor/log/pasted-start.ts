@@ -29,7 +29,6 @@ export interface ShellValues {
   findHome(user: string | undefined): string | undefined;
 }
 
-const MAX_CHARACTERS = 256 * 1024;
 const MAX_ROW = 16 * 1024;
 /** Limits a variable's value, because variables that repeat each other would grow without end. */
 const MAX_VALUE = 2048;
@@ -52,7 +51,7 @@ const UNRESOLVED_VALUE = anyOf(
 );
 
 export function readPastedStarts(text: string, host: ShellValues): PastedStart[] {
-  const rows = text.slice(0, MAX_CHARACTERS).replaceAll('\u00a0', ' ').split(/\r?\n/);
+  const rows = text.replaceAll('\u00a0', ' ').split(/\r?\n/);
   const shell = new PastedShell(host);
   for (const row of joinRows(rows)) if (row.length <= MAX_ROW) shell.read(row);
   if (shell.starts.length > 0) return shell.starts;

@@ -3,6 +3,7 @@
 import { posix } from 'node:path';
 import { cleanLine } from '../../base/clean.ts';
 import { t } from '../../base/language.ts';
+import { MAX_BYTES } from '../../base/limits.ts';
 import { readClientConfigs } from '../client/read/index.ts';
 import type { ClientConfig, ClientSetting } from '../client/types.ts';
 import { listWarnings } from '../client/warnings.ts';
@@ -10,16 +11,13 @@ import type { Edit } from '../edit.ts';
 import type { Evidence } from '../evidence.ts';
 import type { Finding } from '../types.ts';
 
-/** Longer texts are logs. */
-const MAX_CHARACTERS = 100_000;
-
 /**
  * Returns the text's only connection to etcd. With several, it is unknown which one fails. Typed commands are skipped,
  * because other rules evaluate them together with their output.
  */
 export function readPastedConfig(rows: readonly string[]): ClientConfig | undefined {
   const text = rows.join('\n');
-  const all = text.length > MAX_CHARACTERS ? [] : readClientConfigs(text, { knownClientsOnly: true });
+  const all = text.length > MAX_BYTES.pastedConfig ? [] : readClientConfigs(text, { knownClientsOnly: true });
   // Programs that are simply run again, such as etcdctl, are the typed commands.
   const [config, ...others] = all.filter(({ program }) => program.reload !== 'rerun');
   return others.length === 0 ? config : undefined;

@@ -9,10 +9,7 @@ export interface Pasted {
   text?: string | undefined;
 }
 
-/** Characters of a paste that are searched. */
-const MAX_SEARCHED = 100_000;
-
-export const getSearchedText = ({ text = '' }: Pasted): string => text.slice(0, MAX_SEARCHED).toLowerCase();
+export const getSearchedText = ({ text = '' }: Pasted): string => text.toLowerCase();
 
 /** An IPv6 address in brackets, an IPv4 address or a DNS name. */
 const HOST = String.raw`(\[[0-9a-f:]{2,45}\]|[a-z0-9][\w.-]{0,252})`;

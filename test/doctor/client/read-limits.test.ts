@@ -15,12 +15,24 @@ it.each<[ReadLimit, string, (count: number) => string]>([
   ['shellLevels', 'a.sh', (count) => `${'if true; then\n'.repeat(count)}${COMMAND}\n${'fi\n'.repeat(count)}`],
   ['shellVariables', 'a.sh', (count) => `${rows(count, (index) => `export A${index}=1`)}${COMMAND}\n`],
   ['shellWords', 'a.sh', (count) => `${COMMAND}${' b'.repeat(count)}\n`],
+  [
+    'expandedCharacters',
+    'a.sh',
+    (count) =>
+      `A=${'a'.repeat(10_000)}\nB=${'b'.repeat(count % 10_000)}\necho $B${'$A'.repeat(count / 10_000)}\n${COMMAND}\n`,
+  ],
   ['sourcedFiles', 'a.sh', (count) => `${rows(count, (index) => `. ./a${index}.sh`)}${COMMAND}\n`],
   ['connections', 'a.sh', (count) => `${COMMAND}\n`.repeat(count)],
   ['blockLevels', 'nginx.conf', (count) => `${'location / {\n'.repeat(count)}${PASS}${'}\n'.repeat(count)}`],
   ['includes', 'nginx.conf', (count) => `${rows(count, (index) => `include a${index};`)}location / {\n${PASS}}\n`],
   ['blockSettings', 'nginx.conf', (count) => `location / {\n${'proxy_ssl_verify on;\n'.repeat(count)}${PASS}}\n`],
   ['yamlSettings', 'patroni.yml', (count) => `${PATRONI}${rows(count, (index) => `  a${index}: 1`)}`],
+  [
+    'aliasedValues',
+    'patroni.yml',
+    (count) =>
+      `${PATRONI}a: &a [${'a,'.repeat(999)}]\nb: &b b\nc: [${'*a,'.repeat(count / 1000)}${'*b,'.repeat(count % 1000)}]\n`,
+  ],
   ['containers', 'compose.yml', (count) => `services:\n${rows(count, (index) => `  a${index}: { image: a }`)}`],
 ])('says when %s exceed their limit', (limit, name, write) => {
   const listRemarks = (count: number) => {
@@ -29,6 +41,24 @@ it.each<[ReadLimit, string, (count: number) => string]>([
   };
   expect(listRemarks(MAX_READ[limit] - 10)).not.toContain(describeExceeded(limit));
   expect(listRemarks(MAX_READ[limit] + 1)).toContain(describeExceeded(limit));
+});
+
+it.each([
+  ['a list of addresses', `etcdctl --endpoints=${'https://10.0.0.2:2379,'.repeat(600)}https://10.0.0.1:2379 get a`],
+  ['a quoted list', `etcdctl --endpoints="${'https://10.0.0.2:2379, '.repeat(600)}https://10.0.0.1:2379" get a`],
+  ['a variable', `A=${'https://10.0.0.2:2379,'.repeat(600)}https://10.0.0.1:2379\netcdctl --endpoints=$A get a`],
+])('reads the end of %s', (_, text) => {
+  const [config] = readClientText(text, { fileName: '/etc/a.sh' }).configs;
+  expect(config?.endpoints.at(-1)?.url).toBe('https://10.0.0.1:2379');
+});
+
+it.each([
+  ['unknown keys', rows(150, (index) => `  a${index}: 1`)],
+  ['jobs', rows(250, (index) => `- job_name: a${index}`)],
+])('finds a misspelled key after many %s', (_, filler) => {
+  const job = 'scrape_configs:\n- job_name: etcd\n  static_configs: [{ targets: [kv1:2379] }]\n';
+  const [config] = readClientText(`${job}${filler}  metrics_pth: /a\n`, { fileName: '/etc/prometheus.yml' }).configs;
+  expect(config?.faults).toHaveLength(1);
 });
 
 it('does not count the variables of a Compose file as connections', () => {

@@ -21,7 +21,6 @@ export type AddressChange = { scheme?: Scheme | '' | undefined; host?: string | 
 
 /** Groups: scheme, login, host, port. A path may follow. A scheme other than http or https does not match. */
 const ADDRESS = /^(?:(https?):\/\/|(?!\w+:\/\/))(.*@)?(\[[\da-f:.]+\]|\w[\w.-]*)(?::(\d{1,5}))?(?:[/?].*)?$/i;
-const MAX_ADDRESSES = 100;
 /** A Go template or a `$(…)`. It is replaced by "$_", because its spaces would split it into several items. */
 const TEMPLATE = /\{\{.{0,200}?\}\}|\$\(.{0,200}\)/g;
 /** A list in square brackets, as opposed to an IPv6 address. */
@@ -29,15 +28,14 @@ const BRACKETED_LIST = /^\[(?![\da-f:.]+\])(.*)\]$/i;
 
 /** Splits a list of addresses. */
 export function splitItems(text: string): string[] {
-  // The text is untrusted, so its length is limited here and below.
-  const list = text.slice(0, 9999).replace(BRACKETED_LIST, '$1');
+  const list = text.replace(BRACKETED_LIST, '$1');
   // A password may contain commas, so a list with a login is split only before a scheme.
   const separator = list.includes('@') ? /,\s*(?=https?:\/\/)/ : /[\s,;'"]+/;
-  return list.split(separator).slice(0, MAX_ADDRESSES);
+  return list.split(separator);
 }
 
 export function listAddresses(field: Field): ConfiguredAddress[] {
-  return field.values.slice(0, MAX_ADDRESSES).flatMap((value) => {
+  return field.values.flatMap((value) => {
     return splitItems(value.text.replace(TEMPLATE, '$$_')).flatMap((item) => {
       const [, scheme, login = '', host, port] = ADDRESS.exec(item.slice(0, 999)) ?? [];
       if (host === undefined || !URL.canParse(`http://${host}:${port ?? 1}`)) return [];

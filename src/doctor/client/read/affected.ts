@@ -83,7 +83,7 @@ function listForeignFiles(source: Source, edits: readonly Edit[]): Affected[] {
   const unit = readUnit(launcher);
   const containers = listContainers(launcher);
   const { commands, variables } = readCommands(launcher);
-  const loadedVariables = [...variables, ...[...containers, ...commands].flatMap((each) => each.variables)];
+  const loadedVariables = [variables, ...new Set([...containers, ...commands].map((each) => each.variables))].flat();
   const belongsToClient = (file: string) => {
     if (unit !== undefined) return file.includes(posix.basename(path).replace(/@?\.service$/, ''));
     return containers.length > 0 && !isShellFile(launcher) && file.startsWith(`${getFolder(launcher)}/`);

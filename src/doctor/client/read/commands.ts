@@ -50,8 +50,6 @@ export const MENTION = /^(?:echo|printf|which|type|hash|test|command -v|\[\[?) /
 const NO_SWITCHES = /^$/;
 /** A text without a colon has no YAML map, and need not be parsed. */
 const YAML_QUICK_TEST = /:/;
-/** The most variables with flags that are read together. */
-const MAX_FLAG_LISTS = 50;
 
 /** Whether the command runs through sudo without -E, which drops the caller's variables. */
 const dropsVariables = (wrappers: Word[]): boolean =>
@@ -61,10 +59,13 @@ const dropsVariables = (wrappers: Word[]): boolean =>
 const isFlagList = ({ words: [first] }: ShellCommand) => first?.text.startsWith('--') && !first.isYamlItem;
 
 const readFlagLists = parseOnce((source) =>
-  readCommands(source)
-    .commands.filter(isFlagList)
-    .slice(0, MAX_FLAG_LISTS)
-    .flatMap(({ words }) => readFlags(source, words, NO_SWITCHES)),
+  takeFirst(
+    source,
+    readCommands(source)
+      .commands.filter(isFlagList)
+      .flatMap(({ words }) => readFlags(source, words, NO_SWITCHES)),
+    'shellWords',
+  ),
 );
 
 /** A variable among the arguments whose value is not known, and whose name suggests that it holds flags. */

@@ -1,6 +1,7 @@
 /** Parses configuration files that consist of directives and blocks: nginx.conf, haproxy.cfg and the Corefile. */
 
 import { MAX_READ } from '../../../base/limits.ts';
+import { takeFirst } from './exceeded.ts';
 import { openFiles } from './files.ts';
 import { MAX_NOTES } from './notes.ts';
 import {
@@ -104,7 +105,7 @@ class DirectiveParser {
     const [path = ''] = getArguments(directive);
     // A Corefile can also import a snippet, which it defines as "(name) { … }".
     const snippet = this.#topLevel.get(`(${path})`);
-    if (snippet) directive.parent?.children.push(...snippet.children.slice(0, 50));
+    if (snippet) directive.parent?.children.push(...takeFirst(this.#source, snippet.children, 'blockSettings'));
     if (snippet || STOCK_FILE.test(path)) return;
     const files = openFiles(this.#source, path, { at: directive.start, notes: this.notes });
     directive.isFollowed = files.length > 0;

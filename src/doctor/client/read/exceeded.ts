@@ -15,9 +15,11 @@ export const READ_UNITS: Record<ReadLimit, string> = {
   blockLevels: t`levels of nested blocks`,
   blockSettings: t`settings of a block`,
   yamlSettings: t`settings of a YAML section`,
+  aliasedValues: t`values from YAML aliases`,
   shellLevels: t`levels of shell nesting`,
   shellVariables: t`shell variables`,
   shellWords: t`words of a command`,
+  expandedCharacters: t`characters from shell variables`,
   sourcedFiles: t`sourced files`,
 };
 

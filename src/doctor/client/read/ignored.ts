@@ -53,7 +53,7 @@ function listMisplaced(connection: ConnectionSettings): Ignored[] {
   const knownKeys = new Set(Object.values(rules.settings).flat());
   const suspects = section.fields.filter(({ key }) => rules.suspectKeys?.test(key) && !knownKeys.has(key));
   const ignored: Ignored[] = [];
-  for (const field of suspects.slice(0, 50)) {
+  for (const field of suspects) {
     const [value] = field.values;
     if (value === undefined) continue;
     const role = guessMeantRole(field, value.text);

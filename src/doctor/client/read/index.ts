@@ -170,8 +170,8 @@ function readFaults(source: Source, { defaultEndpoint: _, ...client }: Client): 
   return candidate.config.faults ? [addEditing(candidate.config, [candidate])] : [];
 }
 
-/** Beyond these, the readers lose track of which block a setting is in. */
-const NESTING_LIMITS = ['shellLevels', 'blockLevels'] as const;
+/** Beyond these, the readers lose track of which block a setting is in, or of its value. */
+const NESTING_LIMITS = ['shellLevels', 'blockLevels', 'aliasedValues'] as const;
 
 const refuseText = (message: string): Reading => ({ configs: [], problem: { line: 0, message } });
 

@@ -60,7 +60,8 @@ function addEntryPoint({ node, entryPoint }: ManifestContainer, command: ShellCo
 function placeIn(around: ManifestContainer, command: ShellCommand): ShellCommand {
   const { container, user, notes, unreadPart, variables, expand } = around;
   const words = command.words.map(expand);
-  const allVariables = [...variables, ...command.variables];
+  // Each line of a container reads as a command, so they share its list where they can.
+  const allVariables = command.variables.length === 0 ? variables : [...variables, ...command.variables];
   return addEntryPoint(around, { ...command, words, container, user, notes, unreadPart, variables: allVariables });
 }
 

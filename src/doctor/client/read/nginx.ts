@@ -26,8 +26,6 @@ import {
   type Value,
 } from './source.ts';
 
-const MAX_UPSTREAM_SERVERS = 99;
-
 /** nginx ignores a port in the server name. */
 function dropPortFromName(field: Field): Field {
   if (field.key !== 'proxy_ssl_name') return field;
@@ -51,7 +49,7 @@ function guessApi(isGrpc: boolean, path: string): Partial<Rules> {
 /** The addresses: the servers of the upstream that the target names, or else the target itself. */
 function listServers(pass: ConfigDirective, target: Value, upstream: ConfigDirective | undefined): Field[] {
   const servers = upstream?.children.filter((each) => each.key === 'server' && !getArguments(each).includes('down'));
-  const lines = servers?.slice(0, MAX_UPSTREAM_SERVERS) ?? [{ ...pass, values: [target] }];
+  const lines = servers ?? [{ ...pass, values: [target] }];
   return lines.map((each) => ({ ...each, key: 'server', values: each.values.slice(0, 1) }));
 }
 

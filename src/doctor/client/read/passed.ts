@@ -3,6 +3,7 @@
  * it: a variable may be set again later, or never be exported. guess.ts reads the result.
  */
 import { groupBy } from '../../../base/group.ts';
+import { memoizeWeakly } from '../../../base/memoize.ts';
 import { listContainers } from './containers.ts';
 import { ADDRESS, CERTIFICATE_FILE, type Literal, listLiterals, PATH, SECRET, WORD_SETTING } from './literals.ts';
 import { readCommands } from './manifests.ts';
@@ -40,8 +41,8 @@ export function listEffective(source: Source): Literal[] {
   const { commands, variables, replaced: replacedRanges } = readCommands(source);
   const unit = readUnit(source);
   const isShell = unit !== undefined || isShellFile(source) || source.currentFile.path?.endsWith('.env');
-  const launches = [...listContainers(source), ...commands.filter(({ container }) => container).slice(0, 50)];
-  const loadedVariables = [...new Set([...variables, ...launches.flatMap((each) => each.variables)])];
+  const launches = [...listContainers(source), ...commands.filter(({ container }) => container)];
+  const loadedVariables = [...new Set([variables, ...new Set(launches.map((each) => each.variables))].flat())];
   const listVariablesAt = indexRanges(loadedVariables, (each) => [each]);
   const listReplacedAt = indexRanges(replacedRanges, (each) => [each]);
   return listLiterals(source).flatMap((literal) => {
@@ -62,7 +63,7 @@ export const isUnknownEndpoint = ({ name, text }: Literal): boolean =>
   UNRESOLVED.test(text) && /etcd.*(?:endpoint|url|host|server|addr)/i.test(name);
 
 /** Keeps a flag or variable if it may be an etcd setting. Secrets and Docker's own options are dropped. */
-function toLiteral(field: Field): Literal | [] {
+const toLiteral = memoizeWeakly((field: Field): Literal | [] => {
   const text = field.values[0]?.text ?? '';
   if (SECRET.test(field.name) || /^(?:-[veuwp]|--(?:volume|mount|env|env-file|publish|user))$/.test(field.key))
     return [];
@@ -74,7 +75,7 @@ function toLiteral(field: Field): Literal | [] {
   return hasShape || isUnusablePath || isUnknownEndpoint(literal) || WORD_SETTING.test(splitName(field.name))
     ? literal
     : [];
-}
+});
 
 /** Matches no flag: it is not known which flags of an unknown program take no value. */
 const NO_SWITCHES = /^$/;
@@ -83,7 +84,7 @@ const NO_SWITCHES = /^$/;
 export function listPassed(source: Source): Literal[][] {
   if (!source.isVerbatimFile) return [];
   const isShell = readUnit(source) !== undefined || isShellFile(source);
-  const commands = readCommands(source).commands.slice(0, 200);
+  const { commands } = readCommands(source);
   const withFlags = commands.filter(({ words }) => words.some(({ text }) => /^--?\w/.test(text)));
   const byContainer = groupBy(withFlags, ({ container }) => container);
   const containers = listContainers(source).map(({ variables, container }) => ({

@@ -11,17 +11,17 @@ export interface Word extends Value {
 const CONTINUATION = /[\\`^][ \t]*\n/;
 const WORD_PARTS = [
   // A substitution, or the array in NAME=(…).
-  /`hostname(?: -[sf])?`|\$\([^()\n]{0,999}\)|(?<==)\([^()]{0,9999}\)/,
+  /`hostname(?: -[sf])?`|\$\([^()\n]*\)|(?<==)\([^()]*\)/,
   // A string over several lines. It has to start a value, so that an apostrophe in prose does not swallow the next command.
-  /(?<=[= ])(?:'[^']{0,9999}'|"(?:[^"\\]|\\[\s\S]){0,9999}")(?!\w)/,
+  /(?<=[= ])(?:'[^']*'|"(?:[^"\\]|\\[\s\S])*")(?!\w)/,
   // A string within one line.
-  /'[^'\n]{0,9999}'|"[^"\n]{0,9999}"/,
+  /'[^'\n]*'|"[^"\n]*"/,
   // An escaped or ordinary character.
   /\\\S|\\ (?![ \t]*\n)|[^\s;&|()`\\]/,
 ];
 /** A continuation, a comment, a word or a separator. */
 const TOKEN = new RegExp(
-  `${CONTINUATION.source}|#.*|(?:${WORD_PARTS.map(({ source }) => source).join('|')}){1,9999}|[\\n;&|()\`]`,
+  `${CONTINUATION.source}|#.*|(?:${WORD_PARTS.map(({ source }) => source).join('|')})+|[\\n;&|()\`]`,
   'g',
 );
 export const ASSIGNMENT = /^([A-Za-z_]\w*)=/;

@@ -1,10 +1,9 @@
 /** Follows a script or a systemd unit without running it: which commands it has, and what each of them receives. */
-import { t } from '../../../base/language.ts';
 import { MAX_READ } from '../../../base/limits.ts';
 import { quote, quoteUnitWord } from '../../../base/quote.ts';
 import { splitShellWords } from '../../../base/shell-words.ts';
 import { getFolder, joinPath, openFiles } from './files.ts';
-import { findMeant, noteLostSetting, rename, replace, unmatchedQuote } from './notes.ts';
+import { findMeant, rename, unmatchedQuote } from './notes.ts';
 import { indexRanges } from './range-index.ts';
 import type { ShellCommand } from './shell-command.ts';
 import {
@@ -46,6 +45,7 @@ import {
   isScript,
   isShellFile,
   lostBackslash,
+  noteUnexported,
 } from './strict/script.ts';
 import { readEnvironmentFile, readUnit } from './unit.ts';
 
@@ -73,6 +73,7 @@ class ShellReader {
   /** The latest line that loads variables from something unreadable. Only its name and position are filled in. */
   #sourced: Field | undefined;
   #sourcedCount = 0;
+  #expandedCharacters = 0;
   #folder: string | undefined;
   /** The account and the unit of the current line. */
   #launch: Pick<Launch, 'user' | 'directives'> = {};
@@ -141,7 +142,7 @@ class ShellReader {
     };
     this.replaced.push(...dropped);
     for (const spans of lines.filter(isEnvironment)) visitLine(spans);
-    for (const field of variables.slice(0, MAX_WORDS)) this.#set(field);
+    for (const field of variables) this.#set(field);
     // A variable that starts with a flag is split into words, which a command may use as its arguments.
     for (const field of this.variables) {
       const [value] = field.values;
@@ -169,6 +170,14 @@ class ShellReader {
     this.variables = [...this.variables.filter((each) => each !== old).slice(-MAX_VARIABLES), field];
   }
 
+  /** Variables that repeat each other would grow without end. Beyond the limit, they count as unknown. */
+  #limitExpansion(value: string | undefined): string | undefined {
+    this.#expandedCharacters += value?.length ?? 0;
+    if (this.#expandedCharacters <= MAX_READ.expandedCharacters) return value;
+    this.#source.exceeded.add('expandedCharacters');
+    return undefined;
+  }
+
   /**
    * Removes a word's quotes and fills in its variables. A variable that holds a list yields several words, an empty one
    * none.
@@ -184,6 +193,7 @@ class ShellReader {
         ? findHostVariable(source, name, findSwitchedUser(outerWords ?? []) ?? this.#launch.user)
         : undefined) ??
       this.#environment.get(name);
+    const fillIn = (name: string) => this.#limitExpansion(lookUp(name));
     const raw = (isOnHost ? fillHostValues(source, slice(source, span)) : slice(source, span))
       // A shell expands the ~ in `~/ca.pem` and `NAME=~/ca.pem`. systemd does not.
       .replace(/^(\w+=)?~(?=\/)/, hasShell ? '$1$HOME' : '$&')
@@ -192,7 +202,7 @@ class ShellReader {
       .replace(OWN_FOLDER, (whole) => (source.isVerbatimFile ? getFolder(source) : whole))
       .replace(/\$PWD\b|\$\{PWD\}|\$\(pwd\)/, (whole) => this.#folder ?? (source.isVerbatimFile ? '.' : whole));
     if (WINDOWS_PATH.test(raw)) return { ...span, text: raw.replaceAll('"', ''), requote };
-    const text = /["'\\$]/.test(raw) ? splitShellWords(raw, lookUp).join(' ').slice(0, 9999) : raw;
+    const text = /["'\\$]/.test(raw) ? splitShellWords(raw, fillIn).join(' ') : raw;
     const name = WHOLE_VARIABLE.exec(raw)?.[1] ?? '';
     const list = this.#lists.get(name);
     // systemd splits $NAME into words, but not ${NAME}.
@@ -220,16 +230,6 @@ class ShellReader {
     else this.#lists.delete(name);
   }
 
-  #describeUnexported({ key, start }: Field): Note {
-    const fact = this.#unit
-      ? t`In a unit, variables need "Environment=".`
-      : t`Variables without "export" are not passed to programs.`;
-    const isFirst = getLead(this.#source, start).trim() === '';
-    const text = `${this.#unit ? 'Environment=' : 'export '}${key}`;
-    const splices = isFirst ? replace({ start, end: start + key.length }, text) : undefined;
-    return { ...noteLostSetting(start, fact, splices), settingName: key };
-  }
-
   /**
    * Applies the words if they only set or export variables.
    * @returns whether they do
@@ -252,7 +252,8 @@ class ShellReader {
         this.variables = this.variables.map((each) => (each === earlier ? { ...each, note: undefined } : each));
     }
     for (const field of readAssignments(this.#source, words)) {
-      if (!this.#exported.has(field.key)) field.note = exportTypo ?? this.#describeUnexported(field);
+      if (!this.#exported.has(field.key))
+        field.note = exportTypo ?? noteUnexported(this.#source, field, this.#unit !== undefined);
       this.#set(field);
     }
     return true;

@@ -31,7 +31,6 @@ export const OTHER_SIDE = /\b(?:listen\w*|advertise\w*|bind|restapi|peer|serving
 const SETTING =
   /^(?<before>[ \t]*)(?<mark>[#;]*)(?<after>[ \t]*)(?<keyword>export |- |Environment=)?(?<name>[A-Za-z][\w.-]{1,80})(?:(?<separator> ?[=:] ?)(?<value>"[^"]*"|'[^']*'|[^\s#]*))?(?:[ \t]+#.*)?[ \t]*$/;
 const VARIABLE = /^[A-Z][A-Z\d]*_[A-Z\d_]+$/;
-const MAX_LINES = 5000;
 
 interface Row extends TextRange {
   text: string;
@@ -41,7 +40,7 @@ interface Row extends TextRange {
 }
 
 function listRows(source: Source): Row[] {
-  return source.lineStarts.slice(0, MAX_LINES).map((offset) => {
+  return source.lineStarts.map((offset) => {
     const span = getLineSpan(source, offset);
     const text = slice(source, span);
     const [, before = '', mark = '', after = ''] = /^([ \t]*)([#;]*)([ \t]*)/.exec(text) ?? [];

@@ -108,7 +108,7 @@ export const readUnit = parseOnce((source) => {
   return {
     files,
     // The shell reader needs these to skip their lines.
-    dropped: [...dropped].slice(0, 100),
+    dropped: [...dropped],
     directives: all.filter((each) => !dropped.has(each)),
     variables,
     notes,

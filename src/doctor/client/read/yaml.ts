@@ -3,6 +3,7 @@
  * includes the files inside a ConfigMap. yaml-parse.ts does the parsing.
  */
 import { isAlias, isMap, isScalar, isSeq, type ParsedNode, type YAMLMap } from 'yaml';
+import { MAX_READ } from '../../../base/limits.ts';
 import { takeFirst, takeLast } from './exceeded.ts';
 import { type Field, getOwnText, isPlainWord, parseOnce, type Source, type TextRange, type Value } from './source.ts';
 import { findDocuments, parse } from './yaml-parse.ts';
@@ -85,13 +86,17 @@ function convertBlock(source: Source, block: TextRange, all: YamlNode[]): void {
     if (contents && errors.length === 0) convert(source, contents, start, true, all);
 }
 
+/** The values so far, with aliases expanded. Readers visit an anchor's values once for each of its aliases. */
+const getValueCount = parseOnce(() => ({ all: 0, aliased: 0 }));
+
 /**
  * Converts one of the parser's documents into `YamlNode`s.
  * @param offset where the parsed text starts in the source
  * @param all receives every map and list
  */
 function convert(source: Source, root: ParsedNode, offset: number, isInConfigMap: boolean, all: YamlNode[]): YamlNode {
-  const anchors = new Map<string, YamlNode>();
+  const anchors = new Map<string, { node: YamlNode; size: number }>();
+  const count = getValueCount(source);
 
   const visitChildren = (node: ParsedNode | null): YamlNode[] => {
     if (isSeq(node)) return node.items.map((item) => visit(item as ParsedNode, '', null));
@@ -106,8 +111,12 @@ function convert(source: Source, root: ParsedNode, offset: number, isInConfigMap
     const [valueStart = 0, end = 0] = (node?.range ?? keyNode?.range ?? []).map((position) => position + offset);
     const valueRange = { start: valueStart, end };
     const place = { key, name: key, start: keyNode ? keyNode.range[0] + offset : valueStart, end };
-    const anchored = isAlias(node) ? anchors.get(node.source) : undefined;
-    if (anchored !== undefined) {
+    const { node: anchored, size = 0 } = (isAlias(node) && anchors.get(node.source)) || {};
+    const countBefore = count.all;
+    count.all += size || 1;
+    count.aliased += size;
+    if (count.aliased > MAX_READ.aliasedValues) source.exceeded.add('aliasedValues');
+    else if (anchored !== undefined) {
       // An aliased scalar keeps the position of its anchor, where an edit has to change it.
       const range = anchored.kind === 'scalar' ? anchored : place;
       return { ...anchored, ...place, start: range.start, end: range.end, aliasRange: valueRange };
@@ -130,7 +139,7 @@ function convert(source: Source, root: ParsedNode, offset: number, isInConfigMap
       // `children` has each key once, so fewer children than items suggest a repeated key.
       repeated: isMap(node) && children.length < node.items.length ? findRepeated(node, children) : undefined,
     };
-    if (node?.anchor) anchors.set(node.anchor, result);
+    if (node?.anchor) anchors.set(node.anchor, { node: result, size: count.all - countBefore });
     if (kind !== 'scalar') all.push(result);
     if (isScalar(node) && node.type === 'BLOCK_LITERAL' && !isInConfigMap) convertBlock(source, valueRange, all);
     return result;

@@ -19,7 +19,7 @@ import { contains, type Field, getLineSpan, getOwnText, type Note, type Section,
 
 /** Strings in triple quotes, backticks, double or single quotes, and block comments. */
 const STRINGS_AND_COMMENTS =
-  /"""[\s\S]*?"""|'''[\s\S]*?'''|`[^`]*`|"(?:\\[\s\S]|[^"\\\n]){0,9999}"|'(?:\\[\s\S]|[^'\\\n]){0,9999}'|\/\*[\s\S]*?(?:\*\/|$)/;
+  /"""[\s\S]*?"""|'''[\s\S]*?'''|`[^`]*`|"(?:\\[\s\S]|[^"\\\n])*"|'(?:\\[\s\S]|[^'\\\n])*'|\/\*[\s\S]*?(?:\*\/|$)/;
 /** Stands for each character of a string. */
 const MASK = '§';
 /** A string where only a name can stand: before an assignment or another name, or after `new`. */

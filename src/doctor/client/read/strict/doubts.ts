@@ -82,15 +82,26 @@ function listPassed({ defined }: Outline, { words }: Statement): string[] {
   return [...listAssigned(words), ...(hasFlags ? [ARGUMENTS] : [])];
 }
 
+/** Such a statement leaves no doubt about a command that runs where it is written. */
+const isPlainAssignment = ({ isApplied, blocks, reads, writes }: Statement): boolean =>
+  isApplied === true &&
+  blocks.length + reads.length === 0 &&
+  !writes.includes(ANY_VARIABLE) &&
+  !writes.includes(ARGUMENTS);
+
 /** The statements that set or pass on variables, the last one first. */
-const indexStatements = memoizeWeakly((outline: Outline) => ({
-  writers: outline.statements
+const indexStatements = memoizeWeakly((outline: Outline) => {
+  const writers = outline.statements
     .map((statement, index) => ({ statement, index, passed: listPassed(outline, statement) }))
     .filter(({ statement, passed }) => statement.writes.length + passed.length > 0)
-    .reverse(),
-  positions: new Map(outline.statements.map((statement, index) => [statement, index])),
-  usesDefinitions: outline.statements.some(({ words }) => outline.defined.has(words[0] ?? '')),
-}));
+    .reverse();
+  return {
+    writers,
+    uncertainWriters: writers.filter(({ statement }) => !isPlainAssignment(statement)),
+    positions: new Map(outline.statements.map((statement, index) => [statement, index])),
+    usesDefinitions: outline.statements.some(({ words }) => outline.defined.has(words[0] ?? '')),
+  };
+});
 
 /**
  * Walks backward through the statements that set a variable on which the command depends. The reader applies
@@ -98,7 +109,7 @@ const indexStatements = memoizeWeakly((outline: Outline) => ({
  * @param inherited the variables that the program reads from its environment
  */
 function checkVariables(outline: Outline, command: ShellCommand | undefined, inherited: string[]): Note[] {
-  const { writers, positions, usesDefinitions } = indexStatements(outline);
+  const { writers, uncertainWriters, positions, usesDefinitions } = indexStatements(outline);
   const ownStatement = command?.statement;
   const { blocks = [], words = [] } = ownStatement ?? {};
   const isAlias = words[0] === 'alias';
@@ -110,7 +121,7 @@ function checkVariables(outline: Outline, command: ShellCommand | undefined, inh
   const position = runsLast ? positions.size : (positions.get(ownStatement) ?? -1);
   const usedVariables = words.filter((_, index) => !isOperand(words, index)).flatMap(listReferences);
   const relevantVariables = new Set([ANY_VARIABLE, ...inherited, ...usedVariables, ...(isAlias ? [ARGUMENTS] : [])]);
-  for (const { statement: each, index, passed } of writers) {
+  for (const { statement: each, index, passed } of isDeferred ? writers : uncertainWriters) {
     const isLater = index > position;
     const sharesLoop = each.blocks.some((block) => block.kind === 'loop' && blocks.includes(block));
     if (each === ownStatement || (isLater && !isDeferred && !sharesLoop)) continue;

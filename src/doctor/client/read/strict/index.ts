@@ -2,9 +2,11 @@
  * The readers are lenient, so that they understand what a user meant. The checks in this folder are as strict as the
  * real program. This file runs them for one connection, and lists their notes with the most basic first.
  */
+import { partition } from 'es-toolkit/array/partition';
+import { memoizeWeakly } from '../../../../base/memoize.ts';
 import type { ReadSettings } from '../../types.ts';
 import type { ConnectionSettings } from '../edit.ts';
-import { noteGap } from '../notes.ts';
+import { MAX_NOTES, noteGap } from '../notes.ts';
 import { locate, type Note, type Source } from '../source.ts';
 import { readUnit } from '../unit.ts';
 import { listDoubts } from './doubts.ts';
@@ -22,6 +24,11 @@ function addKnownEdits(source: Source, note: Note, config: ReadSettings): Note {
   );
   return ignored && !note.splices ? { ...note, edits: ignored.edits } : note;
 }
+
+/** The first faults and the first gaps. All connections of a file share its notes. */
+const pickShown = memoizeWeakly((notes: Note[]) =>
+  partition(notes, ({ kind }) => kind !== 'unseen').flatMap((each) => each.slice(0, MAX_NOTES)),
+);
 
 function checkSyntax(source: Source, isYaml: boolean | undefined): Note[] {
   if (isYaml) return checkYaml(source);
@@ -60,7 +67,7 @@ export function listNotes(connection: ConnectionSettings, config: ReadSettings):
     ...doubts,
     ...readerNotes,
     ...(isUnit ? checkUnitVariables(connection) : []),
-    ...programNotes.slice(0, 50).map((note) => addKnownEdits(source, note, config)),
+    ...pickShown(programNotes).map((note) => addKnownEdits(source, note, config)),
     ...valueNotes,
   ];
 }

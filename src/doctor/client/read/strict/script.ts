@@ -13,7 +13,17 @@ import {
   replace,
   unmatchedQuote,
 } from '../notes.ts';
-import { getOwnText, type Note, parseOnce, type Source, slice, type TextRange, type Value } from '../source.ts';
+import {
+  type Field,
+  getLead,
+  getOwnText,
+  type Note,
+  parseOnce,
+  type Source,
+  slice,
+  type TextRange,
+  type Value,
+} from '../source.ts';
 
 export const isScript = (source: Source): boolean =>
   /^#!.*sh\b/.test(getOwnText(source)) || /\.(?:ba|z)?sh$/.test(source.currentFile.path ?? '');
@@ -120,4 +130,14 @@ export function checkCommandStart(source: Source, words: Value[]): Note[] {
     ];
   const meant = findMeant(first.text, ['etcdctl', 'curl', 'wget', 'docker']);
   return meant === undefined ? [] : [rename(source, word, meant)];
+}
+
+export function noteUnexported(source: Source, { key, start }: Field, isUnit: boolean): Note {
+  const fact = isUnit
+    ? t`In a unit, variables need "Environment=".`
+    : t`Variables without "export" are not passed to programs.`;
+  const isFirst = getLead(source, start).trim() === '';
+  const text = `${isUnit ? 'Environment=' : 'export '}${key}`;
+  const splices = isFirst ? replace({ start, end: start + key.length }, text) : undefined;
+  return { ...noteLostSetting(start, fact, splices), settingName: key };
 }

@@ -19,10 +19,7 @@ import { checkLiteral } from './flags.ts';
 import { checkMounts } from './mounts.ts';
 
 /** A URL's login and path may contain `$` or `%` without being a variable. */
-const LOGIN_OR_PATH = /(?<!\/)\/\/.*@|(?<=:\d+)\/[^,]*/g;
-
-/** Limits the work for a very long list. */
-const MAX_VALUES = 100;
+const LOGIN_OR_PATH = /(?<!\/)\/\/(?:(?!:\/\/).)*@|(?<=:\d+)\/[^,]*/g;
 
 function hasStrayQuoteOrBackslash(text: string): boolean {
   const quotes = text.match(/["']/g) ?? [];
@@ -141,7 +138,7 @@ export function checkValues(connection: ConnectionSettings, config: ReadSettings
   const { source, rules } = connection;
   const addressKeys = [...(rules.settings.urls ?? []), ...(rules.settings.hosts ?? [])];
   const listNotes = listAddressFields(connection, addressKeys).flatMap((field) =>
-    field.values.slice(0, MAX_VALUES).flatMap((value) => checkAddressList(connection, field, value)),
+    field.values.flatMap((value) => checkAddressList(connection, field, value)),
   );
   const formNotes = checkAddressForm(connection, config);
   // Pasted text may be an excerpt, or damaged by copying, so a slip in it is not reported as a fault.

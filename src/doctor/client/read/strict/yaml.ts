@@ -68,10 +68,6 @@ export const checkYaml = parseOnce((source): Note[] => {
   return [isUncertain ? noteGap(at, describeInvalidYaml()) : noteRefusal(at, describeInvalidYaml())];
 });
 
-/** Limits on the work for a large file: how many keys of a map and items of a list are checked. */
-const MAX_KEYS = 100;
-const MAX_ITEMS = 200;
-
 /** The keys of each map, by its path. `[]` marks a list of such maps, or of plain values if it has no keys. */
 type Schema = Record<string, string[]>;
 
@@ -82,7 +78,7 @@ type Schema = Record<string, string[]>;
 function checkKeys(source: Source, map: YamlNode, path: string, schema: Schema): Note[] {
   const known = schema[path] ?? [];
   const repeated = map.repeated ? [noteRefusal(map.repeated.start, t`${map.repeated.name} is set twice.`)] : [];
-  const notes = map.children.slice(0, MAX_KEYS).flatMap((child): Note | Note[] => {
+  const notes = map.children.flatMap((child): Note | Note[] => {
     // The schema covers neither YAML's merge key nor Prometheus's many kinds of service discovery.
     if (child.key === '<<' || child.key.endsWith('_sd_configs')) return [];
     if (!known.includes(child.key)) {
@@ -96,7 +92,7 @@ function checkKeys(source: Source, map: YamlNode, path: string, schema: Schema):
       return child.kind === 'map' ? checkKeys(source, child, inner, schema) : noteInvalidValue(child);
     if (!(`${inner}[]` in schema)) return [];
     if (child.kind !== 'list') return noteInvalidValue(child);
-    return child.children.slice(0, MAX_ITEMS).flatMap((item) => checkKeys(source, item, `${inner}[]`, schema));
+    return child.children.flatMap((item) => checkKeys(source, item, `${inner}[]`, schema));
   });
   return [...repeated, ...notes];
 }
