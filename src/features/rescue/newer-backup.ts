@@ -9,7 +9,8 @@ import { t } from '../../base/language.ts';
 import { hasKnownMember } from '../../etcd/member-id.ts';
 import type { SnapshotContent } from '../../etcd/snapshot-file.ts';
 import type { Transport } from '../../hosts/transport.ts';
-import { type Findings, warn } from '../../plan/finding.ts';
+import { type Findings, type PreflightFinding, warn } from '../../plan/finding.ts';
+import { isKit } from '../../state/kits.ts';
 import { fetchBackup } from '../snapshots/backups/fetch.ts';
 import { type Backup, COPIES_MS, findBackups } from '../snapshots/backups/find.ts';
 import { type DataFile, releaseData } from '../snapshots/file/data-file.ts';
@@ -20,6 +21,10 @@ import type { Rescue } from './context.ts';
 
 type Content = Pick<SnapshotContent, 'revision' | 'members'>;
 
+interface RejectedBackup extends Pick<PreflightFinding, 'why' | 'isUndone'> {
+  backup: Backup;
+}
+
 export interface BackupSearch {
   /** The backup with the highest revision, if one is ahead of the survivor. The caller releases it. */
   file: DataFile | undefined;
@@ -27,7 +32,7 @@ export interface BackupSearch {
   findings: Findings;
 }
 
-/** @throws WizardError `interrupted`, or `no-terminal` for a newer kit without its passphrase */
+/** @throws WizardError `interrupted`, or the reason why a newer kit cannot be opened */
 export async function findNewerBackup(
   rescue: Rescue,
   transports: ReadonlyMap<string, Transport>,
@@ -48,7 +53,7 @@ export async function findNewerBackup(
     });
 
   let best: { file?: DataFile; revision: number } = { revision: survivorData.revision };
-  const rejectedBackups: { backup: Backup; why: string }[] = [];
+  const rejectedBackups: RejectedBackup[] = [];
   let skipsDownloads = false;
   for (const backup of backups) {
     // The revision in a name only says which files are worth opening. Their content decides.
@@ -70,9 +75,10 @@ export async function findNewerBackup(
     } catch (thrown) {
       const error = asWizardError(thrown);
       if (error.code === 'interrupted') throw error;
-      // A recovery kit lacks only its passphrase, which is no reason to give up its newer data.
-      if (error.code === 'no-terminal' && backup.path !== undefined) throw askForPassphrase(backup.path, error);
-      rejectedBackups.push({ backup, why: formatError(error) });
+      // A missing or mistyped passphrase is no reason to give up a kit's newer data.
+      if (backup.path !== undefined && (await isKit(backup.path))) throw createKitError(backup.path, error);
+      // A damaged file is of no use, but one that could not be fetched still has its data.
+      rejectedBackups.push({ backup, why: formatError(error), ...(error.code !== 'bad-input' && { isUndone: true }) });
     } finally {
       if (file !== best.file) await releaseData(file);
     }
@@ -82,16 +88,17 @@ export async function findNewerBackup(
   const rejectedNewer = rejectedBackups.find(({ backup }) => backup.revision > best.revision);
   return {
     file: best.file,
-    findings: [
-      rejectedNewer && warnOfUnused(rescue, rejectedNewer.backup, rejectedNewer.why),
-      errors.length > 0 && warnOfUnlisted(errors),
-    ],
+    findings: [rejectedNewer && warnOfUnused(rescue, rejectedNewer), errors.length > 0 && warnOfUnlisted(errors)],
   };
 }
 
-const askForPassphrase = (kit: string, cause: WizardError): WizardError =>
-  new WizardError('no-terminal', t`The recovery kit ${kit} may have newer data, and needs its passphrase.`, {
-    next: [t`Try again and enter it, or pass it with --passphrase-file FILE.`, t`To do without it, move the kit away.`],
+const createKitError = (kit: string, cause: WizardError): WizardError =>
+  new WizardError(cause.code, t`The recovery kit ${kit} may have newer data, but could not be opened.`, {
+    why: formatError(cause),
+    next: [
+      t`Try again and enter its passphrase, or pass it with --passphrase-file FILE.`,
+      t`To do without it, move the kit away.`,
+    ],
     cause,
   });
 
@@ -109,10 +116,13 @@ function hasSameHistory(backup: Content, survivorData: Content, token: string | 
 
 const formatError = ({ headline, why }: WizardError): string => [headline, why].filter(Boolean).join(' ');
 
-const warnOfUnused = ({ loaded, reference }: Rescue, { name, path, revision }: Backup, why: string): Findings =>
+const warnOfUnused = (
+  { loaded, reference }: Rescue,
+  { backup: { name, path, revision }, ...reason }: RejectedBackup,
+): Findings =>
   warn('backup-unused', [], {
     what: t`The backup ${name} has a higher revision (${revision}), but is not used.`,
-    why,
+    ...reason,
     remedy: [
       t`If it has the data that you want, restore it after the rescue:`,
       formatRestoreCommand(reference, path ?? name, { over: loaded.profile.name }),

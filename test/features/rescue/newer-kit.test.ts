@@ -13,6 +13,9 @@ it('takes the kit if it has the passphrase, stops otherwise, and keeps no decryp
   await cluster.loseMajority();
   cluster.disks.set('pi1', { revision: 5 });
   await cluster.expectRun(RESCUE, 64, '--passphrase-file');
+  await cluster.expectRun(RESCUE, 65, 'passphrase is wrong', { env: { ETCD_WIZARD_PASSPHRASE: 'mistyped horse' } });
+  await cluster.expectRun(`${RESCUE} --passphrase-file missing.txt`, 65, 'move the kit away');
+  expect((await cluster.state.read()).restore).toBeUndefined();
   expect(await cluster.expectRun(`${RESCUE} --json`, 0, '.tar.age', { env })).not.toContain('backup-unused');
   expect(findFilesWith(SECRET, [cluster.path])).toEqual([]);
 });
