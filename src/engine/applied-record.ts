@@ -7,9 +7,11 @@
 import { uniqBy } from 'es-toolkit/array/uniqBy';
 import { formatList } from '../base/format.ts';
 import { t } from '../base/language.ts';
+import { formatOwnCommand } from '../base/suggested-command.ts';
 import { gatherFacts } from '../hosts/facts.ts';
 import type { Transport } from '../hosts/transport.ts';
 import { inspectCertificates as inspect } from '../pki/certificate.ts';
+import type { NextRecord } from '../plan/applied/index.ts';
 import { listPendingEdits } from '../plan/applied/pending-edits.ts';
 import {
   type AppliedRecord,
@@ -25,6 +27,7 @@ import {
 } from '../plan/applied/record.ts';
 import { listReplacedValues } from '../plan/applied/replaced-values.ts';
 import { listIssuedToMembers } from '../plan/departures/certificates.ts';
+import { type PreflightFinding, warn } from '../plan/finding.ts';
 import type { RunContext } from '../plan/interaction.ts';
 import { identifyAuthority } from '../plan/revocation.ts';
 import type { Plan } from '../plan/types.ts';
@@ -35,7 +38,7 @@ import { parseApplied } from '../profile/parse.ts';
 import type { Profile } from '../profile/schema.ts';
 import { readLastApplied, saveLastApplied } from '../state/last-applied.ts';
 import { isFinishedBy } from './journal.ts';
-import type { ConvergeOptions } from './options.ts';
+import { type ConvergeOptions, REPLAY } from './options.ts';
 import WRITE_RECORD from './write-record.sh';
 
 type Members = ReadonlyMap<string, Transport>;
@@ -55,12 +58,8 @@ export async function readRecord(members: Members, signal: AbortSignal): Promise
   return findRecord(facts.flat());
 }
 
-/** Writes the record to every member. A member can do without it, so a failure causes only a note. */
-async function putRecord(
-  members: Members,
-  record: AppliedRecord,
-  { emit, signal }: Pick<RunContext, 'emit' | 'signal'>,
-): Promise<void> {
+/** Writes the record to every member. A member works without it, so a failure does not end the run. @returns the failed hosts */
+async function putRecord(members: Members, record: AppliedRecord, signal: AbortSignal): Promise<string[]> {
   const input = Buffer.from(formatRecord(record));
   const options = {
     args: [RECORD_FILE],
@@ -77,22 +76,24 @@ async function putRecord(
     return result?.code === 0 ? [] : [name];
   });
   const failedHosts = (await Promise.all(writes)).flat();
-  if (failedHosts.length > 0 && !signal.aborted)
-    emit({ type: 'note', text: t`Could not write ${RECORD_FILE} on ${formatList(failedHosts)}.` });
+  return signal.aborted ? [] : failedHosts;
 }
 
-/** Writes the plan's next record, after its actions were applied. */
+const describeFailure = (hosts: readonly string[]): string =>
+  t`Could not write ${RECORD_FILE} on ${formatList(hosts)}.`;
+
+/** Writes the plan's next record, after its actions were applied. @returns a warning if a member did not get it */
 export async function recordApplied(
   options: ConvergeOptions,
   members: Members,
   { nextRecord, resolved, memberCertificates = [] }: Plan,
-): Promise<void> {
+): Promise<PreflightFinding[]> {
   const { state, history, now } = options;
   // The members of an embedded cluster keep no record.
-  if (nextRecord === undefined || history === undefined) return;
+  if (nextRecord === undefined || history === undefined) return [];
   // Without a member to write to, only the seen record would get a higher serial. That would hide a later change from
   // another computer.
-  if (members.size === 0) return;
+  if (members.size === 0) return [];
   const { previousRecord, profile, replaced, isProfileOutdated } = nextRecord;
   const [controllerState, seenRecord, clientLog] = await Promise.all([
     state.read(),
@@ -126,7 +127,20 @@ export async function recordApplied(
   // another's.
   // An outdated profile lacks changes from another computer, so these must not count as seen.
   if (!isProfileOutdated) await markSeen(options, record);
-  await putRecord(members, record, options);
+  const failedHosts = await putRecord(members, record, options.signal);
+  if (failedHosts.length === 0) return [];
+  return [
+    warn('record-unwritten', failedHosts, {
+      what: describeFailure(failedHosts),
+      why: t`Without this record, a run from another computer may undo the changes.`,
+      remedy: [
+        t`Check that the disk has room and is writable, then run:`,
+        formatOwnCommand(['replay', options.profileName]),
+      ],
+      isUnmet: true,
+      isUndone: true,
+    }),
+  ];
 }
 
 /**
@@ -162,32 +176,48 @@ export async function recordField(
   const date = new Date().toISOString();
   const settings = copyFields(previousRecord.profile, profile, [path]);
   const replaced = listReplacedValues(previousRecord, settings);
-  await putRecord(members, { ...previousRecord, serial, date, version, profile: settings, replaced }, run);
+  const record = { ...previousRecord, serial, date, version, profile: settings, replaced };
+  const failedHosts = await putRecord(members, record, run.signal);
+  if (failedHosts.length > 0) run.emit({ type: 'note', text: describeFailure(failedHosts) });
 }
 
 /**
- * Updates the records after a run without actions. The members get a new record only if the run has edited the profile,
- * finishes another run, or shows that a file has caught up with them. Otherwise at most this computer's seen record changes.
+ * Updates the records after a run without actions: that of the members if it is due, and otherwise at most this computer's.
+ * @returns as {@link recordApplied}
  */
-export async function recordUnchanged(options: ConvergeOptions, members: Members, plan: Plan): Promise<void> {
-  if (plan.nextRecord === undefined || plan.nextRecord.isProfileOutdated || members.size === 0) return;
-  const { previousRecord, profile, replaced, changesSettings } = plan.nextRecord;
-  if (changesSettings && options.hasUnsavedChange) return recordApplied(options, members, plan);
+export async function recordUnchanged(
+  options: ConvergeOptions,
+  members: Members,
+  plan: Plan,
+): Promise<PreflightFinding[]> {
+  const { nextRecord } = plan;
+  if (nextRecord === undefined || nextRecord.isProfileOutdated || members.size === 0) return [];
+  if (await isRecordDue(options, nextRecord)) return recordApplied(options, members, plan);
+  await updateSeenRecord(options, nextRecord, plan.resolved.token);
+  return [];
+}
+
+async function isRecordDue(options: ConvergeOptions, nextRecord: NextRecord): Promise<boolean> {
+  const { previousRecord, profile, replaced, changesSettings, hasMissedHosts } = nextRecord;
+  if (changesSettings) return options.hasUnsavedChange === true;
+  if (hasMissedHosts && options.operation === REPLAY) return true;
   // Without this, reverting the commit that has caught up would look like an outdated file.
-  const hasFileCaughtUp = !changesSettings && replaced.length < (previousRecord?.replaced.length ?? 0);
-  if (hasFileCaughtUp) return recordApplied(options, members, plan);
+  const hasFileCaughtUp = replaced.length < (previousRecord?.replaced.length ?? 0);
+  if (hasFileCaughtUp) return true;
   // A run that was killed after its last action has left the old record. Once the members are down and show no
   // settings, that record would be taken for the effective settings.
-  const isRecordStale =
-    !changesSettings && previousRecord !== undefined && listDifferences(previousRecord.profile, profile).length > 0;
-  if (isRecordStale && (await finishesEarlierRun(options))) return recordApplied(options, members, plan);
+  const isRecordStale = previousRecord !== undefined && listDifferences(previousRecord.profile, profile).length > 0;
+  return isRecordStale && finishesEarlierRun(options);
+}
 
+async function updateSeenRecord(options: ConvergeOptions, nextRecord: NextRecord, token: string): Promise<void> {
+  const { previousRecord, profile, changesSettings } = nextRecord;
   const { seenRecord } = options.history ?? {};
   if (seenRecord && (previousRecord === undefined || previousRecord.serial < seenRecord.serial)) {
     // The members have no record, or an older one. The seen record still takes over the user's edits of the profile:
     // otherwise an edit that changes no file would count as not applied forever.
     if (listPendingEdits(seenRecord.profile, profile).length === 0) return;
-    return markSeen(options, { ...seenRecord, profile: withToken(profile, plan.resolved.token) });
+    return markSeen(options, { ...seenRecord, profile: withToken(profile, token) });
   }
   if (previousRecord === undefined) return;
   const isSeenRecordCurrent = seenRecord?.serial === previousRecord.serial && seenRecord.saved === undefined;

@@ -208,12 +208,20 @@ async function apply(run: Run, firstPlan: Plan, touched: Set<string>): Promise<A
     announceReading(run.members);
     for (const transport of run.members.values()) announceRelease(transport);
   }
-  const record = async () => void (await recordApplied(options, members, plan));
+  const record = async () => {
+    plan = withFindings(plan, await recordApplied(options, members, plan));
+    return undefined;
+  };
   const recordAction = plan.actions.find(({ kind }) => kind === 'record-settings');
   if (!plan.waiting) await (recordAction ? performAction(recordAction, options, record) : record());
   const formerUrls = options.operation.formerUrls ?? listAdoptedUrls(controllerState);
   return { plan, peerCredentials: context.peerCredentials, formerUrls };
 }
+
+const withFindings = (plan: Plan, more: readonly PreflightFinding[]): Plan => ({
+  ...plan,
+  findings: [...plan.findings, ...more],
+});
 
 /** Runs under the lock, so that two concurrent runs cannot record different cluster tokens. */
 async function begin({ options, members }: Run, plan: Plan): Promise<void> {
@@ -285,15 +293,15 @@ async function verifyUnchanged({ options, members, stamp }: Run, plan: Plan): Pr
   if (dataWarnings.length === 0 || options.operation === REPLAY) await settleEarlierRestart(options, plan);
   // The run that applied the plan may have been killed before it recorded the result.
   await recordDecisions(options, plan);
-  await recordUnchanged(options, members, plan);
+  const recordWarnings = await recordUnchanged(options, members, plan);
   const conclusion = await conclude(options, plan, stamp);
   const clientLines = (await options.clients?.conclude(options, plan)) ?? [];
   return {
     outcome: 'nothing-to-do',
-    plan,
+    plan: withFindings(plan, recordWarnings),
     summary: plan.isUninstall
       ? [...conclusion, ...clientLines]
-      : [...summary, ...warningLines, ...clientLines, ...conclusion],
+      : [...summary, ...warningLines, ...toSummary(recordWarnings), ...clientLines, ...conclusion],
   };
 }
 

@@ -37,7 +37,7 @@ import { applyOwnEdit, type History } from './history.ts';
 import { canKeep, isFirstSetup, noteUnappliedFields, planKeepingSettings } from './keep-settings.ts';
 import { checkAuthorities, listUnseenChanges, readSettings, type Settings, stopForProfile } from './outdated.ts';
 import { changesOnlyAccess, dropsClientHost } from './pending-edits.ts';
-import type { FoundRecord, ReplacedValue } from './record.ts';
+import { type FoundRecord, type ReplacedValue, readSerial } from './record.ts';
 import { listReplacedValues, listUndoingChanges } from './replaced-values.ts';
 
 declare module '../types.ts' {
@@ -58,6 +58,8 @@ export interface NextRecord {
   replaced: ReplacedValue[];
   /** The run changes a recorded setting, so the record needs an update even if no other file does. */
   changesSettings: boolean;
+  /** The last record that this computer knows has not reached every member. */
+  hasMissedHosts: boolean;
   /** The profile lacks unseen changes, so this computer must not mark the record as seen. */
   isProfileOutdated: boolean;
 }
@@ -109,7 +111,7 @@ function planInScope(input: PlanInput, operation: OperationPlan | undefined, his
 
   const appliedChanges = withoutOverlapping(listDifferences(effectiveSettings, wantedProfile), keptSettings);
   const showsChanges = appliedChanges.length > 0 && !isBlocked(plan);
-  const nextRecord = buildNextRecord(settings, history, { keptSettings, appliedChanges, isProfileOutdated });
+  const nextRecord = buildNextRecord(input, settings, history, { keptSettings, appliedChanges, isProfileOutdated });
   return {
     ...noteUnappliedFields(plan, [...waitingEdits, ...keptSettings], nextCommand),
     ...(showsChanges && { changes: describeChanges(appliedChanges, lossContext) }),
@@ -214,6 +216,7 @@ interface Outcome {
  *   computer has not seen. Otherwise a single member could spread its values to the others without the user's review.
  */
 function buildNextRecord(
+  { facts }: PlanInput,
   { record, recordedSettings, effectiveSettings }: Settings,
   { wantedProfile, profileByPath, seenRecord }: History,
   { keptSettings, appliedChanges, isProfileOutdated }: Outcome,
@@ -233,7 +236,8 @@ function buildNextRecord(
   const changesToRecord = record ? listDifferences(record.profile, profile) : [];
   const changesSettings = keepOverlapping(appliedChanges, changesToRecord).length > 0;
   const replaced = listReplacedValues(record, profile, profileByPath);
-  return { previousRecord: record, profile, replaced, changesSettings, isProfileOutdated };
+  const hasMissedHosts = seenRecord !== undefined && facts.some((each) => readSerial(each) < seenRecord.serial);
+  return { previousRecord: record, profile, replaced, changesSettings, hasMissedHosts, isProfileOutdated };
 }
 
 /** The only action of a replay whose changes touch no other file, such as the validity of future certificates. */

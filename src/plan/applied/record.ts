@@ -125,6 +125,10 @@ export function findRecord(factsOfHosts: readonly Pick<HostFacts, 'host' | 'file
   return records.sort((one, other) => other.serial - one.serial || other.hosts.length - one.hosts.length)[0];
 }
 
+/** The serial number of a host's record, or {@link BEFORE_FIRST} if it has none. */
+export const readSerial = ({ files }: Pick<HostFacts, 'files'>): number =>
+  z.object({ serial }).safeParse(parseJson(files[RECORD_FILE]?.content ?? '')).data?.serial ?? BEFORE_FIRST;
+
 /** The text of the file. It leaves out the paths and jump hosts by which this computer logs in. */
 export function formatRecord({
   format,
