@@ -57,7 +57,8 @@ export function createDataChecks(cluster: Cluster): (health: ClusterHealth) => P
 /** The folders that the member runs with. Those of an adopted member are known only if they are the profile's. */
 async function findDataPaths({ profile, state }: Cluster, member: string): Promise<DataPaths | undefined> {
   const settings = (await state.read()).adopted?.[member]?.settings;
-  const { dataDir, walDir } = (await readUnappliedEdits(profile, state)).appliedProfile.etcd;
+  const { etcd, hosts } = (await readUnappliedEdits(profile, state)).appliedProfile;
+  const { dataDir = etcd.dataDir, walDir = etcd.walDir } = hosts.find(({ name }) => name === member) ?? {};
   const isKnown = settings === undefined || (settings['data-dir'] === dataDir && settings['wal-dir'] === walDir);
   return isKnown ? { dataDir, walDir } : undefined;
 }
