@@ -19,6 +19,7 @@ import { type Case, check, checkTexts, DATA, findingsOf, listens, mounted, profi
 const OF_A_RUNNING_CLUSTER: Case[] = [
   ['a healthy cluster', ''],
   ['little disk space under a running member', 'warn disk-space pi1', mounted(DATA, { availableBytes: 2 ** 20 })],
+  ['a data disk at a path with a space', 'warn disk-not-awaited pi1', mounted(DATA, { point: '/media/My SSD' })],
   ['the ports of its own members', '', listens(2379, '10.0.11.1', 'etcd', 900)],
   [
     'another data directory',
@@ -272,4 +273,13 @@ it('the command that starts the members with data fits their hosts', () => {
   expect(findingsOf(world).map(({ id, remedy }) => [id, ...remedy.slice(1)])).toEqual([
     ['wal-unsure', 'sudo systemctl start etcd.service'],
   ]);
+});
+
+it.each([
+  ['full', 2 ** 20, true],
+  ['nearly full', 2 ** 28, undefined],
+])('a data disk that is %s decides whether the profile is met', (_, availableBytes, isUnmet) => {
+  const world = healthyWorld();
+  mounted(DATA, { availableBytes })(world);
+  expect(findingsOf(world).map((each) => [each.id, each.isUnmet])).toEqual([['disk-space', isUnmet]]);
 });

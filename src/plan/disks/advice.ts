@@ -80,7 +80,9 @@ const listMounts = ({ facts }: HostView, points: readonly string[]): string[] =>
   points.map((point) => formatMount(facts, point));
 
 export const adviseMount = (problem: Pick<DiskProblem, 'views' | 'points'>): string[] => [
-  canMountAll(problem) ? t`Plug the disk in and mount it:` : t`Plug the disk in, add it to /etc/fstab and mount it:`,
+  canMountAll(problem)
+    ? t`Plug the disk in and mount it:`
+    : t`Plug the disk in. If it is a ZFS pool, import it. Otherwise add it to /etc/fstab and mount it:`,
   ...problem.views.map((view) => formatAsRoot(view, listMounts(view, problem.points))),
 ];
 

@@ -40,7 +40,7 @@ import {
   checkKubeadmMinimum,
   isCoveredByKubeadm,
 } from './kubeadm.ts';
-import { checkClocks, checkDiskSpace, checkFileSystems, checkWriteAccess } from './machine.ts';
+import { checkClocks, checkDiskSpace, checkFileSystems, checkMountPoints, checkWriteAccess } from './machine.ts';
 import { withoutBlockedMove } from './move-data.ts';
 import { checkMovedHosts } from './moved.ts';
 import { checkMulticastNames, checkNameResolution, checkNamesAfterBoot } from './names.ts';
@@ -134,6 +134,7 @@ const CHECKS: readonly Check[] = [
   checkOpenMetrics,
   checkRoutes,
   checkFileSystems,
+  checkMountPoints,
   unlessEmbedded(checkWriteAccess),
   unlessEmbedded(checkDiskSpace),
   onlyForNewCluster(checkSdCards),

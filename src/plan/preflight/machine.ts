@@ -1,10 +1,13 @@
 /** Checks of a host's clock and disks. */
 
 import { posix } from 'node:path';
+import { cleanLine } from '../../base/clean.ts';
 import { type ClockReading, CONTROLLER_CLOCK, findTrueClock, getClockError, SKEW_STOP_MS } from '../../base/clocks.ts';
 import { formatBytes, formatDuration, formatList, pluralize } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
+import { isPlainPath } from '../../etcd/data-disk.ts';
+import { SEGMENT_BYTES } from '../../etcd/disk-needs.ts';
 import { PACKAGE_FOLDER } from '../../etcd/packages.ts';
 import { toRootCommands } from '../../hosts/service-commands.ts';
 import { listDataFolders } from '../../runtimes/layout.ts';
@@ -146,6 +149,21 @@ export const checkFileSystems: Check = ({ input, hosts }) =>
     });
   });
 
+/** A service waits only for a disk whose mount point is a plain path. A link can lead to any other. */
+export const checkMountPoints: Check = ({ input, hosts }) =>
+  (input.embedded ? [] : hosts).flatMap(({ name, facts, layout }) => {
+    const point = facts.mounts
+      .filter(({ path }) => listDataFolders(layout).includes(path))
+      .map(({ point = '/' }) => point)
+      .find((each) => each !== '/' && !isPlainPath(each));
+    if (point === undefined) return [];
+    return warn('disk-not-awaited', [name], {
+      what: t`etcd on ${name} does not wait for its data disk at ${quote(cleanLine(point))}.`,
+      why: t`That path has a space or another special character. If the disk is late at boot, the member may fail to start.`,
+      remedy: [t`Mount the disk at a path with only letters, digits, dots and dashes, and point the link there.`],
+    });
+  });
+
 /** Finds file systems that are read-only: by design, or because the kernel remounted a failing disk or SD card. */
 export const checkWriteAccess: Check = ({ hosts }) =>
   hosts.flatMap(({ name, facts, layout, hasStarted, needsPackage }) => {
@@ -197,6 +215,16 @@ export const checkDiskSpace: Check = ({ hosts }) =>
         what: t`${name} has ${formatBytes(system.availableBytes)} free on the file system of ${system.path}.`,
         why: t`Configuration, certificates and backups would not fit.`,
         remedy: adviseOnFreeSpace(facts, system.path),
+      });
+    const fullDisk = listDataFolders(layout)
+      .map(findMount)
+      .find((mount) => mount !== undefined && mount.availableBytes < SEGMENT_BYTES);
+    if (fullDisk && hasStarted)
+      return warn(DISK_SPACE, [name], {
+        what: t`${name} has ${formatBytes(fullDisk.availableBytes)} free for ${fullDisk.path}.`,
+        why: t`The member fails as soon as it needs a new log file or a larger database.`,
+        remedy: adviseOnFreeSpace(facts, fullDisk.path),
+        isUnmet: true,
       });
     const data = findMount(layout.dataDir);
     if (data === undefined || data.availableBytes >= DISK_WARN_BYTES) return [];

@@ -39,7 +39,7 @@ const detectMissingDisk = forEachMember((member) => {
     instructions: [
       canMount(facts, point)
         ? t`Plug the disk in and mount it.`
-        : t`Plug the disk in, add it to /etc/fstab and mount it.`,
+        : t`Plug the disk in. If it is a ZFS pool, import it. Otherwise add it to /etc/fstab and mount it.`,
       t`If it is lost, the member needs a new data directory and a copy of the data.`,
     ],
     commands: points.map((each) => `sudo ${formatMount(facts, each)}`),
