@@ -9,7 +9,7 @@ import { stop, warn } from '../../src/plan/finding.ts';
 import { planCluster } from '../../src/plan/plan.ts';
 import type { Action, Plan } from '../../src/plan/types.ts';
 import { buildClusterView } from '../../src/plan/view.ts';
-import { brief, factsOf, healthyWorld, stopMember, type World } from './fixtures.ts';
+import { brief, factsOf, healthyWorld, rootFile, stopMember, type World } from './fixtures.ts';
 
 const DISK = '/var/lib/etcd';
 const DATA = `${DISK}/homelab`;
@@ -235,17 +235,39 @@ describe('a plan that writes to another folder on a missing disk', () => {
   const renew = ({ input }: World) => Object.assign(input.allowed, { renews: 'all' });
   const mount = (world: World) => factsOf(world, 'pi2').mountPoints?.mounted.push('/var/backups');
 
-  it.each<[string, string, Action['kind'], (world: World) => unknown, boolean]>([
-    ['stops before it saves replaced files there', '/var/backups', 'files', keep, true],
-    ['goes on once the disk is mounted', '/var/backups', 'files', mount, false],
-    ['goes on if it replaces no file', '/var/backups', 'restart', keep, false],
-    ['goes on if it is a renewal', '/var/backups', 'files', renew, false],
-    ['goes on while a member is down', '/var/backups', 'files', (world) => stopMember(world, 'pi3'), false],
-    ['stops before it writes settings there', '/etc/etcd', 'files', renew, true],
-    ['stops before it installs etcd there', '/usr/local', 'send-archive', keep, true],
-  ])('%s', (_title, point, kind, change, isStopped) => {
+  const CERTIFICATE = '/etc/etcd/ssl/server.pem';
+  const write = (change: string, path = '/etc/etcd/etcd.conf') => ({
+    kind: 'files',
+    files: [{ path, change }],
+    versioned: { folder: '/etc/etcd/ssl' },
+  });
+  const link = (world: World) => {
+    factsOf(world, 'pi2').files[CERTIFICATE] = rootFile(CERTIFICATE, '', { target: '.current/server.pem' });
+  };
+  const unlink = (world: World) => {
+    factsOf(world, 'pi2').files[CERTIFICATE] = rootFile(CERTIFICATE, '');
+  };
+  const restore = ({ input }: World) => Object.assign(input.allowed, { newToken: 'restored' });
+
+  it.each<[string, string, object, (world: World) => unknown, boolean]>([
+    ['stops before it saves replaced files there', '/var/backups', write('replace'), keep, true],
+    ['goes on once the disk is mounted', '/var/backups', write('replace'), mount, false],
+    ['goes on if it replaces no file', '/var/backups', write('create'), keep, false],
+    [
+      'goes on if the previous certificate stays as a version',
+      '/var/backups',
+      write('replace', CERTIFICATE),
+      link,
+      false,
+    ],
+    ['stops if that certificate is a plain file', '/var/backups', write('replace', CERTIFICATE), unlink, true],
+    ['stops if it is a restore', '/var/backups', write('replace'), restore, true],
+    ['stops while a member is down', '/var/backups', write('replace'), (world) => stopMember(world, 'pi3'), true],
+    ['stops before it writes settings there', '/etc/etcd', write('create'), renew, true],
+    ['stops before it installs etcd there', '/usr/local', { kind: 'send-archive' }, keep, true],
+  ])('%s', (_title, point, action, change, isStopped) => {
     const world = healthyWorld();
-    const plan = { ...planCluster(world.input), actions: [{ id: 'test', kind, host: 'pi2' } as Action] };
+    const plan = { ...planCluster(world.input), actions: [{ id: 'test', host: 'pi2', ...action } as Action] };
     unmount(world, 'pi2', point);
     change(world);
     const { findings, actions } = guardDataDisks(buildClusterView(world.input), plan);
@@ -268,7 +290,7 @@ describe('a plan that moves data aside while the disk at /var/backups is missing
     ['stops', ASIDE, [], true],
     ['stops for a member that leaves', ASIDE, [leave], true],
     ['goes on for that member once the disk is mounted', ASIDE, [mount, leave], false],
-    ['goes on for a member that stays while another is down', ASIDE, [degrade], false],
+    ['stops while another member is down', ASIDE, [degrade], true],
     ['goes on if the data stays beside its folder', `${DATA}.before`, [], false],
   ])('%s', (_title, to, changes, isStopped) => {
     const world = healthyWorld();

@@ -6,8 +6,8 @@ import { groupBy } from '../../base/group.ts';
 import { t } from '../../base/language.ts';
 import { isBelow, listMissingDisks } from '../../etcd/data-disk.ts';
 import { PROGRAM_FOLDER } from '../../etcd/release.ts';
+import { describeDiskRemoval } from '../../hosts/mount-commands.ts';
 import { getBackupRoot } from '../../runtimes/layout.ts';
-import { isRenewal, isRestore } from '../allowed.ts';
 import { type PreflightFinding, stop, warn } from '../finding.ts';
 import type { Action, Plan } from '../types.ts';
 import { buildClusterView, type ClusterView, type HostView } from '../view.ts';
@@ -40,7 +40,12 @@ export function checkFolderDisk(
       why: t`Nothing is saved there until it is.`,
       remedy: [
         ...adviseMount({ views: hosts, points: [point] }),
-        ...(isRequired ? [t`Then run:`, cluster.command] : []),
+        ...(isRequired
+          ? [
+              t`If that disk is lost, ${describeDiskRemoval(hosts[0]?.facts ?? {}, [point])} instead. Then run:`,
+              cluster.command,
+            ]
+          : []),
       ],
     }),
   );
@@ -54,25 +59,31 @@ function listRetiredHosts({ input }: ClusterView): HostView[] {
     .hosts;
 }
 
+/** Whether the action moves data to the host's backup folder, or copies a file there before it replaces it. */
+function savesBelow(backupRoot: string, { facts }: HostView, action: Action): boolean {
+  if (action.kind === 'move-aside') return isBelow(action.to, backupRoot);
+  if (action.kind === 'mend') return action.writes !== undefined;
+  if (action.kind !== 'files') return false;
+  // A link in a versioned folder gets no copy, because the previous version stays there. So a renewal needs no such disk.
+  const isVersioned = (path: string) =>
+    posix.dirname(path) === action.versioned?.folder && facts.files[path]?.target !== undefined;
+  return action.files.some(({ path, change }) => change === 'replace' && !isVersioned(path));
+}
+
 /** Stops a plan whose actions would write below the mount point of a missing disk. */
-export function checkWrittenFolders(cluster: ClusterView, { actions, isUninstall }: Plan): PreflightFinding[] {
-  const { input, hosts, state } = cluster;
+export function checkWrittenFolders(cluster: ClusterView, { actions }: Plan): PreflightFinding[] {
+  const { input, hosts } = cluster;
   const listHosts = (kind: Action['kind']) =>
     hosts.filter(({ name }) => actions.some((action) => action.kind === kind && action.host === name));
   const check = (views: readonly HostView[], folder: string) =>
     checkFolderDisk(cluster, views, { folder, isRequired: true });
-  // The copies of replaced files are not worth an outage.
-  const isDegraded = state !== 'new' && (input.observed?.serving.length ?? 0) < input.profile.hosts.length;
-  const isUrgent = isDegraded || isRenewal(input) || isRestore(input);
   const backupRoot = getBackupRoot(input.profile);
-  const movesThere = ({ name }: HostView) =>
-    actions.some((action) => action.kind === 'move-aside' && action.host === name && isBelow(action.to, backupRoot));
-  const savingHosts =
-    isUrgent && !isUninstall ? [] : hosts.filter((view) => movesThere(view) || listHosts('files').includes(view));
+  const savesFiles = (view: HostView) =>
+    actions.some((action) => action.host === view.name && savesBelow(backupRoot, view, action));
   const hostsBySettings = groupBy(listHosts('files'), ({ layout }) => posix.dirname(layout.confFile));
   return [
     ...[...hostsBySettings].flatMap(([folder, views]) => check(views, folder)),
     ...check(listHosts('send-archive'), PROGRAM_FOLDER),
-    ...check([...savingHosts, ...listRetiredHosts(cluster).filter(movesThere)], backupRoot),
+    ...check([...hosts, ...listRetiredHosts(cluster)].filter(savesFiles), backupRoot),
   ];
 }
