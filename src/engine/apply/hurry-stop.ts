@@ -9,6 +9,7 @@
 import { t } from '../../base/language.ts';
 import { listMembers } from '../../etcd/members.ts';
 import { withClientPorts } from '../../plan/client-ports.ts';
+import { getLayout } from '../../runtimes/index.ts';
 import type { ApplyContext } from '../options.ts';
 import { getTransport } from './context.ts';
 import HURRY_STOP from './hurry-stop.sh';
@@ -22,6 +23,8 @@ export async function hurryStop(context: ApplyContext, host: string, { isDataRep
   if (!stopsAllMembers || embedded) return;
   const member = listMembers(withClientPorts(profile, plan.formerPorts, started)).find(({ name }) => name === host);
   if (member === undefined) return;
-  const args = [member.clientPort, isDataReplaced ? 0 : QUIET_SECONDS].map(String);
-  await getTransport(context, host).exec(HURRY_STOP, { args, privileged: true, signal, label: t`prepare the stop` });
+  const transport = getTransport(context, host);
+  const { dataDir } = getLayout(profile, { name: host, init: transport.init });
+  const args = [member.clientPort, isDataReplaced ? 0 : QUIET_SECONDS, dataDir].map(String);
+  await transport.exec(HURRY_STOP, { args, privileged: true, signal, label: t`prepare the stop` });
 }
