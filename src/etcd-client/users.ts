@@ -5,7 +5,7 @@
  */
 
 import { encodeMessage } from '../etcd/protobuf.ts';
-import { type EtcdUsers, hasOwnLogin, type MessageFields, type UserStep } from '../etcd/users.ts';
+import { type EtcdUsers, hasOwnLogin, type MessageFields, readPermissions, type UserStep } from '../etcd/users.ts';
 import type { EndpointClient } from './endpoint.ts';
 import { EndpointError } from './failure.ts';
 
@@ -28,13 +28,7 @@ export async function readUsers(client: EndpointClient): Promise<EtcdUsers> {
   };
   const [users, roles] = await Promise.all([
     readAll('User', async (name) => (await ask('UserGet', { 1: name })).texts(2)),
-    readAll('Role', async (name) =>
-      (await ask('RoleGet', { 1: name })).messages(2).map((each) => ({
-        type: each.number(1),
-        key: each.bytes(2).toString('hex'),
-        end: each.bytes(3).toString('hex'),
-      })),
-    ),
+    readAll('Role', async (name) => readPermissions(await ask('RoleGet', { 1: name }))),
   ]);
   return { users, roles };
 }

@@ -3,7 +3,8 @@
 import { formatStamp } from '../base/format.ts';
 import { t } from '../base/language.ts';
 import { BoltError, BoltFile, type ReadAt } from './bolt.ts';
-import { MARK } from './users.ts';
+import { Message } from './protobuf.ts';
+import { type EtcdUsers, MARK, readPermissions } from './users.ts';
 
 /** A snapshot ends with the SHA-256 of everything before it. */
 export const CHECKSUM_BYTES = 32;
@@ -29,6 +30,8 @@ export interface SnapshotContent {
   members: { /** Hexadecimal. */ id: string; name: string; peerUrls: string[] }[];
   /** etcd's authentication is enabled and managed by etcd-wizard. */
   limitsClients?: true;
+  /** Absent if authentication is off. */
+  users?: EtcdUsers;
   /** The minor version of its data format, such as 3.6. etcd records it from 3.6 on. */
   storageVersion?: string;
 }
@@ -54,7 +57,8 @@ export async function readSnapshotContent(read: ReadAt): Promise<SnapshotContent
     ({ key, value }) => key.toString() === 'authEnabled' && value[0] === 1,
   );
   // MARK is the role that etcd-wizard creates when it enables authentication.
-  const isManaged = isAuthEnabled && (await file.list('authRoles')).some(({ key }) => key.toString() === MARK);
+  const users = isAuthEnabled ? await readUsers(file) : undefined;
+  const isManaged = users?.roles[MARK] !== undefined;
   // The keys are scheduledCompactRev and finishedCompactRev.
   const compactions = meta.flatMap(({ key, value }) =>
     /CompactRev$/.test(key.toString()) ? [readRevision(value)] : [],
@@ -67,7 +71,24 @@ export async function readSnapshotContent(read: ReadAt): Promise<SnapshotContent
     compacted: Math.max(0, ...compactions),
     members: members.flatMap(({ key, value }) => parseMember(key, value)),
     ...(isManaged && { limitsClients: true }),
+    ...(users && { users }),
     ...(storageVersion && { storageVersion }),
+  };
+}
+
+/** The buckets hold the messages User and Role of etcd's auth.proto. A user's roles are field 3. */
+async function readUsers(file: BoltFile): Promise<EtcdUsers> {
+  const readAll = async <T>(bucket: string, read: (message: Message) => T) => {
+    const entries = await file.list(bucket);
+    try {
+      return Object.fromEntries(entries.map(({ key, value }) => [key.toString(), read(new Message(value))]));
+    } catch {
+      throw new BoltError(t`Its users or roles are damaged.`);
+    }
+  };
+  return {
+    users: await readAll('authUsers', (user) => user.texts(3)),
+    roles: await readAll('authRoles', readPermissions),
   };
 }
 

@@ -6,6 +6,7 @@
 import { t } from '../base/language.ts';
 import { quoteAll } from '../base/quote.ts';
 import { toKeyRange } from './key-range.ts';
+import type { Message } from './protobuf.ts';
 
 /** Keys that a client may use. */
 export interface KeyAccess {
@@ -29,6 +30,14 @@ export interface RolePermission {
   key: string;
   end: string;
 }
+
+/** @param role as etcd stores it or as RoleGet answers. Both have the permissions in field 2. */
+export const readPermissions = (role: Message): RolePermission[] =>
+  role.messages(2).map((each) => ({
+    type: each.number(1),
+    key: each.bytes(2).toString('hex'),
+    end: each.bytes(3).toString('hex'),
+  }));
 
 export interface EtcdUsers {
   /** Roles by user. */

@@ -5,6 +5,8 @@
  * An operation declares switches in `Operation.allowed`; a replay declares none. It declares only what no other switch implies: the
  * functions below derive the rest. Which fields of the profile an operation applies is a separate question: see `Operation.owns`.
  */
+
+import type { EtcdUsers } from '../etcd/users.ts';
 export interface Allowed extends Workload, Absences, MemberChanges, Restore, Upgrade {}
 
 /** How much of a replay's work the operation does. */
@@ -65,6 +67,8 @@ interface Restore {
    * no such limits.
    */
   restoresLimitedUsers?: true;
+  /** The users in the snapshot. Absent if its authentication is off. */
+  restoredUsers?: EtcdUsers | undefined;
 }
 
 /** `upgrade`, and its rollback after a failure. */

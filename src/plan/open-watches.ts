@@ -17,8 +17,10 @@ import type { ClusterView, HostView } from './view.ts';
  * @param isPaused this run turns authentication off before it turns it on again
  */
 export function takesReadAccess({ input, state }: ClusterView, isPaused: boolean): boolean {
-  if (state !== 'running' || isRestore(input)) return false;
-  const users = isPaused ? undefined : input.observed?.users;
+  if (state !== 'running' && !isRestore(input)) return false;
+  // Restored members serve with the snapshot's users until the run has changed those.
+  const presentUsers = isRestore(input) ? input.allowed.restoredUsers : input.observed?.users;
+  const users = isPaused ? undefined : presentUsers;
   // Another computer may have issued the certificate.
   const exists = (client: string) =>
     input.state.clients[client] !== undefined ||

@@ -96,6 +96,7 @@ it.each([
     compacted: 0,
     members: [],
     ...(expected && { limitsClients: true }),
+    ...(isOn[0] === 1 && { users: { users: {}, roles: { root: [], [role]: [] } } }),
   });
 });
 

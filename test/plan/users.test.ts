@@ -1,8 +1,11 @@
 /** etcd's own users and roles in the plan. */
 import { describe, expect, it } from 'vitest';
 import type { EtcdUsers } from '../../src/etcd/users.ts';
+import { createRestore } from '../../src/features/snapshots/restore/operation.ts';
 import { planCluster } from '../../src/plan/plan.ts';
 import { parseProfile } from '../../src/profile/parse.ts';
+import { planOperation } from '../features/plans.ts';
+import { RESTORE } from '../features/snapshots/restore/request.ts';
 import { brief, carryOut, healthyWorld, newWorld, observe, type World } from './fixtures.ts';
 
 const access = [{ prefix: '/service/', may: 'write' }];
@@ -166,6 +169,18 @@ describe('open watches', () => {
     expect(actions.map(({ kind }) => kind)).toEqual(['users', 'restart', 'restart', 'restart']);
     expect(actions[1]?.round).toBeGreaterThan(actions[0]?.round ?? Number.NaN);
     expect(actions.at(-1)?.host).toBe(world.input.observed?.leader);
+  });
+
+  it.each([
+    ['no limits', undefined, 3],
+    ['wider limits', reads('/'), 3],
+    ['the same limits', APP, 0],
+    ['narrower limits', reads('/service/a/'), 0],
+  ])('after the restore of a snapshot with %s', (_, saved, restarts) => {
+    const users = saved && createLimitedWorld(saved).input.observed?.users;
+    const plan = planOperation(createLimitedWorld(APP), createRestore({ ...RESTORE, users, isConfirmed: true }));
+    const kinds = plan.actions.map(({ kind }) => kind);
+    expect(kinds.slice(kinds.indexOf('users'))).toEqual(['users', ...Array(restarts).fill('restart')]);
   });
 
   it('cause no restart in a run that keeps the users', () => {

@@ -65,6 +65,7 @@ export const createRestore = (restore: RestoreRequest): Operation => ({
     newToken: restore.token,
     // If the snapshot has etcd users that limit clients and the profile has no such limits, they are removed.
     restoresLimitedUsers: restore.limitsClients,
+    restoredUsers: restore.users,
     takeOverCommand: restore.command,
   },
   // `saveRestore` tracks the progress, so the journal of unfinished operations gets no entry.

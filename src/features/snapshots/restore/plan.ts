@@ -13,6 +13,7 @@ import { quoteAll } from '../../../base/quote.ts';
 import { formatRetry } from '../../../base/suggested-command.ts';
 import { getQuorum, listMembers } from '../../../etcd/members.ts';
 import { formatMoment } from '../../../etcd/snapshot-file.ts';
+import type { EtcdUsers } from '../../../etcd/users.ts';
 import { canBumpRevision } from '../../../etcd/versions.ts';
 import { planAction } from '../../../plan/action.ts';
 import type { RescueRecord } from '../../../plan/controller-state.ts';
@@ -47,6 +48,8 @@ export interface RestoreInput {
   programFindings?: Findings;
   /** The snapshot contains etcd users that limit clients. */
   limitsClients?: true;
+  /** etcd's users in the snapshot. Absent if its authentication is off. */
+  users?: EtcdUsers | undefined;
   /** Absent before etcd 3.6. */
   storageVersion?: string;
   /** The certificate revocations that the snapshot lists. Absent if the user chose to skip them. */
@@ -93,7 +96,13 @@ function arrange(cluster: ClusterView, restore: RestoreInput, actions: Action[])
       const view = replacedHosts.find(({ name }) => name === action.host);
       if (view === undefined) return [action];
       if (action.id === `stop-member:${action.host}`)
-        return [{ ...action, title: t`stop etcd`, why: t`Its data will be replaced.` }];
+        return [
+          {
+            ...action,
+            title: t`stop etcd`,
+            why: t`Its data will be replaced, so SIGHUP ends it once it has closed its client port.`,
+          },
+        ];
       if (action.kind === 'move-aside') return [moveBeside(action, stamp)];
       // The new data goes in place after the old is moved aside, and before the new configuration, which marks the swap as done.
       return action.kind === 'files' ? [...planDataSwap(view), action] : [action];

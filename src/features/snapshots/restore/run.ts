@@ -198,6 +198,7 @@ export async function prepareRestore(
     begunAt: interrupted?.begunAt ?? Date.now(),
     ...(!options.skipRevocations && { revocations: await readRevocations(file, known, io.signal) }),
     ...(snapshot.limitsClients && { limitsClients: true }),
+    users: snapshot.users,
     // An interrupted restore, of any snapshot, may have begun to swap the data and moved it aside.
     ...(known.restore?.exchanges && { exchanges: true }),
     // The members in another cluster's snapshot are not former members of this one.
