@@ -31,8 +31,8 @@ describe('no false success', { timeout: 180_000 }, () => {
     await lab?.stop();
   });
 
-  async function checkHealth() {
-    const { code, stdout } = await lab.run(['health', 'homelab', '--once', '--json']);
+  async function checkHealth(options = {}) {
+    const { code, stdout } = await lab.run(['health', 'homelab', '--once', '--json'], options);
     return { code, failures: JSON.parse(stdout).members.map((each: MemberHealth) => each.diskFailure) };
   }
   const onBoth = (text: string) => ({ code: 3, failures: hosts.map(() => expect.stringContaining(text)) });
@@ -51,15 +51,21 @@ describe('no false success', { timeout: 180_000 }, () => {
     const fill = `fallocate -l $(($(df -B1 --output=avail ${MOUNT_POINT} | tail -n 1) - 9000000)) ${MOUNT_POINT}/filling`;
     for (const host of hosts) await host.sh(fill);
     expect(await checkHealth()).toEqual(onBoth('is full'));
+    const replay = await lab.run(['replay', 'homelab', '--yes', '--json'], { env });
+    expect(replay).toMatchObject({ code: 4, stdout: expect.stringContaining('"undone":["disk-space"') });
     for (const host of hosts) await host.sh(`rm ${MOUNT_POINT}/filling`);
     expect(await checkHealth()).toMatchObject({ code: 0 });
   });
 
-  it.each([DATA, `${DATA}/member`])('a member without %s is not healthy', async (path) => {
+  it.each([
+    [DATA, {}],
+    [`${DATA}/member`, {}],
+    [`${DATA}/member/wal`, { env }],
+  ])('a member without %s is not healthy', async (path, options) => {
     // etcd exits when it next looks for old files to purge, which it does every 30 seconds from its start.
     await Promise.all(hosts.map((host) => host.sh('systemctl restart etcd')));
     for (const host of hosts) await host.sh(`mv ${path} ${MOUNT_POINT}/aside`);
-    const health = await checkHealth();
+    const health = await checkHealth(options);
     for (const host of hosts) await host.sh(`mv ${MOUNT_POINT}/aside ${path}`);
     expect(health).toEqual(onBoth('was deleted'));
   });
