@@ -3,6 +3,8 @@
 import type { Setting } from './setting.ts';
 import { compareVersions, findFlagProblem, findOtherName } from './versions.ts';
 
+const CORRUPTION_CHECK = 'InitialCorruptCheck=true';
+
 /**
  * Flags that kubeadm sets beside a member's identity, addresses and certificates. The profile's extraArgs take precedence.
  * Flags that this etcd does not know are left out: on the command line they would keep it from starting.
@@ -10,7 +12,7 @@ import { compareVersions, findFlagProblem, findOtherName } from './versions.ts';
 export function buildKubeadmSettings(version: string, extraArgs: Readonly<Record<string, unknown>>): Setting[] {
   const settings: Setting[] = [['snapshot-count', '10000']];
   if (compareVersions(version, '3.6.0') >= 0)
-    settings.push(['feature-gates', 'InitialCorruptCheck=true'], ['watch-progress-notify-interval', '5s']);
+    settings.push(['feature-gates', CORRUPTION_CHECK], ['watch-progress-notify-interval', '5s']);
   else
     settings.push(
       ['experimental-initial-corrupt-check', 'true'],
@@ -24,4 +26,12 @@ export function buildKubeadmSettings(version: string, extraArgs: Readonly<Record
       !profileFlags.some((each) => findOtherName(each, { [flag]: value }) !== undefined) &&
       findFlagProblem(flag, version) === undefined,
   );
+}
+
+/** One flag holds all feature gates, so the profile's own would turn off kubeadm's corruption check unless they are joined. */
+export function keepCorruptionCheck(extraArgs: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> {
+  const gates = extraArgs['feature-gates'];
+  const isChosen = `${gates}`.includes('InitialCorruptCheck') || 'experimental-initial-corrupt-check' in extraArgs;
+  if (gates === undefined || isChosen) return extraArgs;
+  return { ...extraArgs, 'feature-gates': [CORRUPTION_CHECK, gates].filter(Boolean).join(',') };
 }

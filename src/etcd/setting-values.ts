@@ -19,6 +19,12 @@ const FORMS: readonly [flag: RegExp, value: RegExp, text: string][] = [
   // etcd 3.5 and later accept only zap, and report that themselves.
   [/^logger$/, /^(?:zap|capnslog)$/, 'zap'],
   [/^auto-compaction-mode$/, /^(?:periodic|revision)$/, t`periodic or revision`],
+  [
+    /^auto-compaction-retention$/,
+    // A whole number, or a duration as Go's time.ParseDuration reads it.
+    /^\+?(?:\d+|(?:(?:\d+(?:\.\d*)?|\.\d+)(?:ns|[uµμ]s|ms|s|m|h))+)$/,
+    t`a whole number, or a duration such as 30m or 24h (no days)`,
+  ],
   [/^discovery-fallback$/, /^(?:exit|proxy)$/, t`exit or proxy`],
   [/^proxy$/, /^(?:off|readonly|on)$/, t`off, readonly or on`],
   [/^log-level$/, /^(?:debug|info|warn|error|panic|fatal)$/i, t`debug, info, warn, error, panic or fatal`],

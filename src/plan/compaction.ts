@@ -4,10 +4,10 @@
  */
 import { formatList } from '../base/format.ts';
 import { t } from '../base/language.ts';
-import { getDefaultCompaction } from '../etcd/default-compaction.ts';
+import { getDefaultCompaction, lacksRevisionCount } from '../etcd/default-compaction.ts';
 import type { Setting } from '../etcd/setting.ts';
 import { skipsUnrelatedWork } from './allowed.ts';
-import { type Findings, note } from './finding.ts';
+import { type Findings, note, warn } from './finding.ts';
 import type { Action } from './types.ts';
 import type { ClusterView, HostView } from './view.ts';
 
@@ -38,3 +38,15 @@ export function noteCompaction({ input, hosts }: ClusterView, actions: readonly 
     isLoss: true,
   });
 }
+
+/** Only a warning, because a cluster may already run with these flags, and its renewals must go on. */
+export const checkCompaction = ({ input }: ClusterView): Findings =>
+  lacksRevisionCount(input.profile) &&
+  warn('compaction-off', [], {
+    what: t`With auto-compaction-mode "revision" and no number of revisions, etcd never compacts.`,
+    why: t`The database then grows until etcd rejects writes.`,
+    remedy: [
+      t`Also set the number of revisions to keep, such as ${'auto-compaction-retention=1000'}.`,
+      t`Change them in Settings (etcd flags) or in the profile (etcd.extraArgs).`,
+    ],
+  });

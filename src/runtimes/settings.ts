@@ -2,7 +2,7 @@
 import { isIP } from 'node:net';
 import { getUnsupportedArch } from '../etcd/arch.ts';
 import { getDefaultCompaction } from '../etcd/default-compaction.ts';
-import { buildKubeadmSettings } from '../etcd/kubeadm-settings.ts';
+import { buildKubeadmSettings, keepCorruptionCheck } from '../etcd/kubeadm-settings.ts';
 import { formatUrlHost, listMembers, type Member } from '../etcd/members.ts';
 import type { EnvironmentVariable, Setting } from '../etcd/setting.ts';
 import { ALLOWED_NAME_FLAGS } from '../etcd/setting.ts';
@@ -99,7 +99,7 @@ export function buildMemberSettings(
     // Placed near the extraArgs, where a profile that was read back from the members has this setting.
     ...getLoggerSettings(profile, version),
     ...(followsKubeadm ? buildKubeadmSettings(version, profile.etcd.extraArgs) : []),
-    ...Object.entries(profile.etcd.extraArgs)
+    ...Object.entries(followsKubeadm ? keepCorruptionCheck(profile.etcd.extraArgs) : profile.etcd.extraArgs)
       .sort(([a], [b]) => (a < b ? -1 : 1))
       .map(([flag, value]): Setting => [flag, String(value)]),
   ];

@@ -3,7 +3,7 @@ import { upperFirst } from 'es-toolkit/string/upperFirst';
 import { t } from '../base/language.ts';
 import { quote } from '../base/quote.ts';
 import { splitShellWords } from '../base/shell-words.ts';
-import { getDefaultCompaction } from '../etcd/default-compaction.ts';
+import { getDefaultCompaction, lacksRevisionCount } from '../etcd/default-compaction.ts';
 import { findValueProblem } from '../etcd/flag-types.ts';
 import { isBooleanFlag } from '../etcd/known-flags.ts';
 import { NEW_CLUSTER_RELEASE } from '../etcd/new-cluster-release.ts';
@@ -40,19 +40,10 @@ function toProfileValue(value: string): string | number | boolean {
 export const toExtraArgs = (flags: readonly string[]): Record<string, string | number | boolean> =>
   Object.fromEntries(flags.map(splitFlag).map(([name, value]) => [name, toProfileValue(value)]));
 
-const listDefaults = ({ topology = 'external', etcdFlags = [] }: Answers) =>
-  getDefaultCompaction({ topology, etcd: { extraArgs: toExtraArgs(etcdFlags) } });
-
-/** Either compaction flag replaces both defaults, so the first one that the user enters brings the other along. */
-export function keepDefaults(flags: string[], answers: Answers): string[] {
-  const entered = toExtraArgs(flags);
-  const defaults = listDefaults(answers);
-  const missing = defaults.filter(([name]) => !(name in entered));
-  return missing.length === defaults.length ? flags : [...flags, ...missing.map((each) => each.join('='))];
-}
-
 export function summarizeFlags(answers: Answers): string {
-  const compaction = listDefaults(answers).length > 0 && t`auto-compaction after 1h (default)`;
+  const { topology = 'external', etcdFlags = [] } = answers;
+  const defaults = getDefaultCompaction({ topology, etcd: { extraArgs: toExtraArgs(etcdFlags) } });
+  const compaction = defaults.length > 0 && t`auto-compaction after 1h (default)`;
   return [formatFlags(answers.etcdFlags), compaction].filter(Boolean).join('\n');
 }
 
@@ -73,22 +64,11 @@ export function validateFlags(text: string, answers: Answers): string | undefine
 
 function findCombinationProblem(flags: readonly string[], answers: Answers): string | undefined {
   const entered = toExtraArgs(flags);
-  // The default retention is a time, which this mode cannot use. Without any, etcd stops compacting.
-  const replacesDefault = entered['auto-compaction-mode'] === 'revision' && listDefaults(answers).length > 0;
-  if (replacesDefault && !/^\d+$/.test(`${entered['auto-compaction-retention']}`))
+  if (lacksRevisionCount({ topology: answers.topology ?? 'external', etcd: { extraArgs: entered } }))
     return t`Also set the number of revisions to keep, such as ${'auto-compaction-retention=1000'}.`;
   const timing = parseTiming(entered['heartbeat-interval'], entered['election-timeout']);
   return timing && findTimingProblem(timing);
 }
-
-/** A whole number, or a duration as Go's time.ParseDuration reads it. */
-const RETENTION = /^(?:|\+?\d+|\+?(?:(?:\d+\.?\d*|\.\d+)(?:ns|[uµμ]s|ms|s|m|h))+)$/;
-
-/** For flags that etcd takes as any string, and rejects only while it starts. */
-const findExpectedText = (name: string, value: string): string | undefined =>
-  name === 'auto-compaction-retention' && !RETENTION.test(value)
-    ? t`a whole number, or a duration such as 30m or 24h (no days)`
-    : findExpectedForm(name, value);
 
 function findProblem(word: string, flags: readonly string[], version: string | undefined): string | undefined {
   const [name, value] = splitFlag(word);
@@ -99,7 +79,7 @@ function findProblem(word: string, flags: readonly string[], version: string | u
   if (nameProblem !== undefined) return nameProblem;
   const valueProblem = findValueProblem(name, value);
   if (valueProblem !== undefined) return `--${name}: ${valueProblem}.`;
-  const expected = findExpectedText(name, value);
+  const expected = findExpectedForm(name, value);
   if (expected !== undefined) return `${t`${`--${name}`} must be ${expected}`}.`;
   if (flags.filter((each) => each.startsWith(`${name}=`)).length > 1) return t`--${name} is set twice.`;
   const otherName = findOtherName(name, toExtraArgs(flags));

@@ -7,7 +7,16 @@ import { FakeCluster, type Name, PORTS, START } from '../support/fake-cluster.ts
 import { hurryDeadlines } from '../support/fast.ts';
 import { variant, variants } from '../support/variants.ts';
 import { archive, elf, sumOf, usual } from './archive/fixtures.ts';
-import { CONF, fail, onStart, REASON, refuseStarts, setRevisionAtStart, WEEK, WEEK_SETTING } from './fake-starts.ts';
+import {
+  CONF,
+  fail,
+  OVERFLOW,
+  OVERFLOW_SETTING,
+  onStart,
+  REASON,
+  refuseStarts,
+  setRevisionAtStart,
+} from './fake-starts.ts';
 
 describe('three members', () => {
   const cluster = new FakeCluster('built');
@@ -55,8 +64,8 @@ describe('three members', () => {
     'go back to the previous settings after a failure that %s',
     async (_, code) => {
       const [before, record] = [readConf('pi2'), cluster.hosts.pi2.files.get(RECORD_FILE)?.text];
-      await cluster.configure(WEEK);
-      const starts = refuseStarts(cluster, 'pi2', WEEK_SETTING, code);
+      await cluster.configure(OVERFLOW);
+      const starts = refuseStarts(cluster, 'pi2', OVERFLOW_SETTING, code);
       if (code === 0) hurryDeadlines(300);
       const error = await fail(cluster, 'replay lab');
       expect(error).toMatchObject({ exitCode: 4, host: 'pi2', step: 'start', why: expect.stringContaining(REASON) });
@@ -65,9 +74,9 @@ describe('three members', () => {
         expect.stringContaining('etcd.extraArgs'),
         'etcd-wizard profile edit lab',
       ]);
-      expect(starts).toEqual([expect.stringMatching(WEEK_SETTING), before]);
+      expect(starts).toEqual([expect.stringMatching(OVERFLOW_SETTING), before]);
       expect([readConf('pi2'), cluster.etcd.isRunning('pi2')]).toEqual([before, true]);
-      expect(readConf('pi3')).not.toMatch(WEEK_SETTING);
+      expect(readConf('pi3')).not.toMatch(OVERFLOW_SETTING);
       expect(cluster.hosts.pi2.files.get(RECORD_FILE)?.text).toBe(record);
       expect((await cluster.state.read()).provedAt).toBeUndefined();
     },
@@ -75,30 +84,30 @@ describe('three members', () => {
 
   it('try the previous settings only once, and are finished by a replay', async () => {
     const before = readConf('pi2');
-    await cluster.configure(WEEK);
+    await cluster.configure(OVERFLOW);
     const { answer } = cluster.hosts.pi2;
     const starts = refuseStarts(cluster, 'pi2', /./);
     expect((await fail(cluster, 'replay lab')).why).toContain('does not return with those either');
-    expect(starts).toEqual([expect.stringMatching(WEEK_SETTING), before]);
+    expect(starts).toEqual([expect.stringMatching(OVERFLOW_SETTING), before]);
     cluster.hosts.pi2.answer = answer;
     await cluster.configure();
     await cluster.expectRun('replay lab --yes', 0, 'lab is healthy');
   });
 
   it('keep the new settings of a member that has returned while another has failed', async () => {
-    await cluster.configure(WEEK);
+    await cluster.configure(OVERFLOW);
     const starts = onStart(cluster, 'pi2', async () => {
       await cluster.etcd.halt('pi3');
       hurryDeadlines(20_000);
       return undefined;
     });
     expect(await fail(cluster, 'replay lab')).toMatchObject({ exitCode: 4, host: 'pi3' });
-    expect([starts.length, readConf('pi2')]).toEqual([1, expect.stringMatching(WEEK_SETTING)]);
+    expect([starts.length, readConf('pi2')]).toEqual([1, expect.stringMatching(OVERFLOW_SETTING)]);
   });
 
   it('are finished by a replay after an interruption on the way back', async () => {
-    await cluster.configure(WEEK);
-    refuseStarts(cluster, 'pi2', WEEK_SETTING);
+    await cluster.configure(OVERFLOW);
+    refuseStarts(cluster, 'pi2', OVERFLOW_SETTING);
     expect(await cluster.interrupt('replay lab --yes', 'pi2', START)).toContain('--- exit 130');
     await cluster.configure();
     await cluster.expectRun('replay lab --yes', 0, 'lab is healthy');
@@ -111,7 +120,7 @@ describe('three members', () => {
       'replay lab',
       'not working before',
       async () => {
-        await cluster.configure(WEEK);
+        await cluster.configure(OVERFLOW);
         await cluster.etcd.halt('pi2');
         for (const name of ['pi1', 'pi3'] as const) cluster.hosts[name].files.delete(RECORD_FILE);
       },
@@ -128,7 +137,7 @@ describe('three members', () => {
       'must be refused',
       async () => {
         await cluster.interrupt('certs rotate-ca lab --yes', 'pi2', START);
-        await cluster.configure(WEEK);
+        await cluster.configure(OVERFLOW);
       },
     ],
     ['only trusted CAs changed', 'certs rotate-ca lab', 'none to put back', async () => undefined],
@@ -143,7 +152,7 @@ describe('three members', () => {
       'replay lab',
       'not safe',
       async () => {
-        await cluster.configure(WEEK);
+        await cluster.configure(OVERFLOW);
         cluster.refresh();
         const file = cluster.hosts.pi2.files.get(CONF);
         if (file) file.text += 'ETCD_FORCE_NEW_CLUSTER=true\n';
@@ -157,7 +166,7 @@ describe('three members', () => {
     expect(error).toMatchObject({ exitCode: 4, host: 'pi2', why: expect.stringContaining(sentence) });
     expect(error.why).toContain(REASON);
     expect([starts.length, readConf('pi2')]).toEqual([1, starts[0]]);
-    expect(cluster.hosts.pi2.files.get(RECORD_FILE)?.text).not.toContain('"7d"');
+    expect(cluster.hosts.pi2.files.get(RECORD_FILE)?.text).not.toContain('"9999999h"');
   });
 });
 
@@ -168,21 +177,21 @@ describe('a member that does not start with a new etcd and new settings', () => 
     ['goes back after a patch release', '3.9.2', 2],
     ['does not go back after a minor version', '3.10.0', 1],
   ])('%s', async (_, version, count) => {
-    await cluster.configure(WEEK);
+    await cluster.configure(OVERFLOW);
     cluster.installed.set('pi1', version);
     cluster.refresh();
-    const starts = refuseStarts(cluster, 'pi1', WEEK_SETTING);
+    const starts = refuseStarts(cluster, 'pi1', OVERFLOW_SETTING);
     const { why } = await fail(cluster, 'replay lab');
     expect([starts.length, why.includes('minor version')], why).toEqual([count, count === 1]);
   });
 
   it('may come back with its previous release, as a static pod does', async () => {
-    await cluster.configure(WEEK);
+    await cluster.configure(OVERFLOW);
     cluster.installed.set('pi1', '3.9.2');
     cluster.refresh();
     // Only the second start gets this far.
     onStart(cluster, 'pi1', () => void cluster.installed.delete('pi1'));
-    refuseStarts(cluster, 'pi1', WEEK_SETTING);
+    refuseStarts(cluster, 'pi1', OVERFLOW_SETTING);
     expect((await fail(cluster, 'replay lab')).next).toContain('etcd-wizard profile edit lab');
     expect(cluster.etcd.versionOf('pi1')).toBe('3.9.1');
   });

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { RECORD_FILE } from '../../src/plan/applied/record.ts';
 import { FakeCluster, type Name, START } from '../support/fake-cluster.ts';
-import { CONF, fail, refuseStarts, runJson, setRevisionAtStart, WEEK, WEEK_SETTING } from './fake-starts.ts';
+import { CONF, fail, OVERFLOW, OVERFLOW_SETTING, refuseStarts, runJson, setRevisionAtStart } from './fake-starts.ts';
 
 describe('the record of an earlier restart', () => {
   const cluster = new FakeCluster('built', { members: ['pi1'] });
@@ -74,8 +74,8 @@ describe.each<{ members: Name[]; first: Name }>([
 
   async function expectGoingBack(prepare: () => Promise<unknown>): Promise<void> {
     const before = readFiles();
-    await cluster.configure(WEEK);
-    for (const name of members) refuseStarts(cluster, name, WEEK_SETTING);
+    await cluster.configure(OVERFLOW);
+    for (const name of members) refuseStarts(cluster, name, OVERFLOW_SETTING);
     await prepare();
     cluster.refresh();
     const error = await fail(cluster, 'replay lab');
@@ -95,7 +95,7 @@ describe.each<{ members: Name[]; first: Name }>([
         return result;
       };
       expect(await cluster.show('replay lab --yes', { signal: interruption.signal })).toContain('--- exit 130');
-      expect(host.files.get(CONF)?.text).toMatch(WEEK_SETTING);
+      expect(host.files.get(CONF)?.text).toMatch(OVERFLOW_SETTING);
     }));
 
   it('is taken back if the whole cluster was stopped', () => expectGoingBack(cluster.etcd.stop));

@@ -4,10 +4,10 @@ import type { PreflightFinding } from '../../src/plan/finding.ts';
 import { type FakeCluster, type Name, START } from '../support/fake-cluster.ts';
 
 export const CONF = '/etc/etcd/etcd.conf';
-export const REASON = 'unknown unit d in duration 7d';
-export const WEEK = 'etcd: { extraArgs: { auto-compaction-retention: 7d } }';
-/** The whole line, because the cluster's random token may contain "7d", too. */
-export const WEEK_SETTING = /^ETCD_AUTO_COMPACTION_RETENTION="7d"$/m;
+export const REASON = 'invalid duration 9999999h';
+/** Well-formed, so the plan accepts it, but too long for Go's durations. */
+export const OVERFLOW = 'etcd: { extraArgs: { auto-compaction-retention: 9999999h } }';
+export const OVERFLOW_SETTING = /^ETCD_AUTO_COMPACTION_RETENTION="9999999h"$/m;
 
 /** @param effect runs in place of the host's start if it returns an answer */
 export function onStart(

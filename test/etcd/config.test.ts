@@ -15,6 +15,7 @@ const configOf = (changes: Record<string, unknown> = {}, version = '3.5.16') => 
 describe('configuration of a member', () => {
   it.each([
     ['can be off', { etcd: { extraArgs: { 'auto-compaction-retention': 0 } } }, [undefined, '0']],
+    ['stays on with only a mode', { etcd: { extraArgs: { 'auto-compaction-mode': 'periodic' } } }, ['periodic', '1h']],
     ['is left to the API server of a control plane', { topology: 'stacked' }, [undefined, undefined]],
   ])('compaction %s', (_, changes, expected) => {
     const config = configOf(changes);

@@ -218,6 +218,16 @@ describe('a static pod’s manifest', () => {
   ])('makes etcd %s check its data at the start', (version, flag) => {
     expect(parse(manifest({ version })).spec.containers[0].command).toContain(flag);
   });
+
+  it.each([
+    [{ 'feature-gates': 'LeaseCheckpoint=true' }, 'InitialCorruptCheck=true,LeaseCheckpoint=true'],
+    [{ 'feature-gates': '' }, 'InitialCorruptCheck=true'],
+    [{ 'feature-gates': 'InitialCorruptCheck=false' }, 'InitialCorruptCheck=false'],
+    [{ 'feature-gates': 'LeaseCheckpoint=true', 'experimental-initial-corrupt-check': false }, 'LeaseCheckpoint=true'],
+  ])('keeps that check beside other gates, unless the profile decides it: %j', (extraArgs, gates) => {
+    const text = manifest({ version: '3.6.8', etcd: { extraArgs } });
+    expect(text.match(/(?<=--feature-gates=).*/g)).toEqual([gates]);
+  });
 });
 
 describe('an etcd container', () => {

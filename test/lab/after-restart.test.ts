@@ -12,7 +12,7 @@ const DROP_IN = '/etc/systemd/system/etcd.service.d/own.conf';
 /** Only a member that runs again with its previous settings leads to this step. */
 const EDIT_PROFILE = expect.stringMatching(/^etcd-wizard profile edit /);
 const RESTORE = 'etcd-wizard snapshot restore homelab FILE';
-const WEEK = { 'auto-compaction-retention': '7d' };
+const OVERFLOW = { 'auto-compaction-retention': '9999999h' };
 
 type Fields = { etcd: object; runtime?: string };
 
@@ -68,7 +68,8 @@ describe('a single member under systemd', { timeout: 400_000 }, () => {
     expect(await cluster.writer.listLost()).toEqual([]);
   });
 
-  it('goes back from a retention that etcd cannot parse', () => expectGoingBack(cluster, WEEK, /unknown\s+unit/));
+  it('goes back from a retention that etcd cannot parse', () =>
+    expectGoingBack(cluster, OVERFLOW, /invalid\s+duration/));
 
   it('goes back from a log file that its unit makes read-only', () =>
     expectGoingBack(cluster, { 'log-outputs': '/var/log/etcd.log' }, /read-only\s+file\s+system/));
@@ -152,7 +153,7 @@ describe('three members under OpenRC', { timeout: 400_000 }, () => {
     expect(await cluster.writer.listLost()).toEqual([]);
   });
 
-  it('go back from a setting that etcd refuses', () => expectGoingBack(cluster, WEEK, /unknown\s+unit/));
+  it('go back from a setting that etcd refuses', () => expectGoingBack(cluster, OVERFLOW, /invalid\s+duration/));
 });
 
 describe.skipIf(!hasKubelet)('a static pod', { timeout: 400_000 }, () => {
@@ -163,5 +164,5 @@ describe.skipIf(!hasKubelet)('a static pod', { timeout: 400_000 }, () => {
     return [lab, { runtime: 'static-pod', etcd: { install: 'present', version } }];
   });
 
-  it('goes back from a setting that etcd refuses', () => expectGoingBack(cluster, WEEK, /unknown\s+unit/));
+  it('goes back from a setting that etcd refuses', () => expectGoingBack(cluster, OVERFLOW, /invalid\s+duration/));
 });

@@ -136,7 +136,7 @@ describe('replay of a running cluster', () => {
   it('stops after the first member when etcd rejects a value, and the next replay recovers it', async () => {
     const running = await pids();
     const path = await lab.controller.profile(
-      { addressing: 'ip', etcd: { extraArgs: { 'auto-compaction-retention': 'sometimes' } } },
+      { addressing: 'ip', etcd: { extraArgs: { 'auto-compaction-retention': '9999999h' } } },
       { file: 'soon.yaml' },
     );
     const bad = await lab.run(['replay', path, '--yes']);

@@ -43,7 +43,7 @@ async function editProfile(extraArgs: object): Promise<void> {
 }
 
 async function expectResumedRunGoesBack(signal: NodeJS.Signals): Promise<void> {
-  await editProfile({ 'auto-compaction-retention': '7d' });
+  await editProfile({ 'auto-compaction-retention': '9999999h' });
   const run = lab.controller.start(['replay', 'homelab', '--yes', '--json'], { env });
   await run.until(/"kind":"restart","state":"started"/, 60_000);
   const [, name] = /"host":"(\w+)","kind":"restart","state"/.exec(run.output()) ?? [];
@@ -61,7 +61,7 @@ async function expectReplayGoesBack(): Promise<void> {
   expect(output).toMatch(/put\s+back,\s+and\s+it\s+is\s+running\s+again/);
   expect(output).toContain(EDIT);
   await expectExit(lab, 'health homelab --once', 0);
-  for (const each of lab.hosts) expect(await each.sh(`cat ${RECORD_FILE}`)).not.toContain('"7d"');
+  for (const each of lab.hosts) expect(await each.sh(`cat ${RECORD_FILE}`)).not.toContain('"9999999h"');
   await editProfile({});
   expect(await expectExit(lab, 'replay homelab --yes', 0)).toContain('Nothing to do');
   expect(await writer.listLost()).toEqual([]);
@@ -208,7 +208,7 @@ describe.skipIf(!hasKubelet)('a static pod', { timeout: 400_000 }, () => {
   });
 
   it('goes back if an interrupted run has left its manifest out of the kubelet’s folder', async () => {
-    await editProfile({ 'auto-compaction-retention': '7d' });
+    await editProfile({ 'auto-compaction-retention': '9999999h' });
     await lab.host(0).sh('install -D -m 600 /etc/kubernetes/manifests/etcd.yaml /etc/kubernetes/etcd-wizard/etcd.yaml');
     await lab.host(0).sh('rm /etc/kubernetes/manifests/etcd.yaml; while pgrep -x etcd; do sleep 1; done');
     await expectReplayGoesBack();

@@ -216,11 +216,11 @@ describe.skipIf(!hasKubelet)('guide 001 with an existing CA', () => {
 
   it('reports why etcd exits at once, and gives the member its previous settings back', async () => {
     const right = await readFile(profile, 'utf8');
-    await writeFile(profile, right.replace('4294967296', '4294967296, auto-compaction-retention: sometimes'));
+    await writeFile(profile, right.replace('4294967296', '4294967296, auto-compaction-retention: 9999999h'));
     const failed = await lab.run(['replay', profile, '--yes']);
     expect(failed, failed.stdout + failed.stderr).toMatchObject({ code: 4 });
     expect(failed.stderr).toMatch(/has an invalid value.*infra\d: .*error parsing CompactionRetention/);
-    for (const host of lab.hosts) expect(await host.read(MANIFEST)).not.toContain('sometimes');
+    for (const host of lab.hosts) expect(await host.read(MANIFEST)).not.toContain('9999999h');
     expect(await run('health', profile, '--once')).toContain('3 of 3 up');
     await writeFile(profile, right);
     expect(await run('replay', profile, '--yes')).toContain('3 of 3 up');

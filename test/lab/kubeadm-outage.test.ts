@@ -114,10 +114,10 @@ describe.skipIf(!hasKubeadm)('a stacked member whose API server runs', { timeout
   });
 
   it('goes back from a setting that etcd refuses, and quotes no other pod', async () => {
-    await editProfile({ ...SETTINGS, 'auto-compaction-retention': '7d' });
+    await editProfile({ ...SETTINGS, 'auto-compaction-retention': '9999999h' });
     const printed = await run('replay homelab', 4);
     await editProfile(SETTINGS);
-    expect(printed).toMatch(/unknown\s+unit/);
+    expect(printed).toMatch(/invalid\s+duration/);
     expect(printed).not.toContain('kube-proxy');
     await host.sh(`${IS_ONLINE} && pidof etcd`);
     await expectKubernetes();

@@ -135,12 +135,12 @@ describe('guide 004 on hosts with OpenRC', () => {
   it('reports why etcd does not start and recovers it with the next replay', async () => {
     await writeFile(
       profile,
-      text.replace('heartbeat-interval: 150', 'auto-compaction-retention: sometimes, heartbeat-interval: 150'),
+      text.replace('heartbeat-interval: 150', 'auto-compaction-retention: 9999999h, heartbeat-interval: 150'),
     );
     const failed = await lab.run(['replay', profile, '--yes']);
     expect(failed, failed.stdout + failed.stderr).toMatchObject({ code: 4 });
     expect(failed.stderr).toMatch(/etcd did not start\.[\s\S]*OpenRC starts etcd, but it exits immediately\./);
-    expect(failed.stderr).toContain('sometimes');
+    expect(failed.stderr).toContain('9999999h');
     await writeFile(profile, text);
     await run('replay', profile, '--yes');
     await expectHealthy(lab, profile);

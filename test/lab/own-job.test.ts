@@ -48,7 +48,7 @@ async function expectScriptRepaired(index: number): Promise<void> {
 }
 
 async function replayRefusedSetting(): Promise<void> {
-  await setField(RETENTION, '7d');
+  await setField(RETENTION, '9999999h');
   await expectExit(lab, 'replay homelab --yes', 4);
 }
 

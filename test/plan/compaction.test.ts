@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { planCluster } from '../../src/plan/plan.ts';
 import { planMembers } from '../features/plans.ts';
-import { brief, healthyWorld, stopMember, type World } from './fixtures.ts';
+import { brief, healthyWorld, newWorld, stopMember, type World } from './fixtures.ts';
 
 /** A cluster whose members were configured before they compacted by themselves. */
 function olderWorld(changes: Record<string, unknown> = {}): World {
@@ -39,4 +39,20 @@ describe('a cluster that keeps its whole history', () => {
     const { actions } = planMembers(world, { joins: ['pi3'] });
     expect([...new Set(actions.map(({ host }) => host))]).toEqual(['pi3']);
   });
+});
+
+it.each([
+  [{ 'auto-compaction-mode': 'periodic' }, []],
+  [{ 'auto-compaction-mode': 'revision' }, ['warn compaction-off']],
+  [{ 'auto-compaction-mode': 'revision', 'auto-compaction-retention': '1h' }, ['warn compaction-off']],
+  [{ 'auto-compaction-mode': 'revision', 'auto-compaction-retention': 1000 }, []],
+  [{ 'auto-compaction-retention': '168h' }, []],
+  [{ 'auto-compaction-retention': '7d' }, ['stop unsafe-start']],
+  [{ 'auto-compaction-retention': 1.5 }, ['stop unsafe-start']],
+])('the plans for a new and a running cluster report of %j: %j', (extraArgs, expected) => {
+  for (const { input } of [newWorld(), healthyWorld()]) {
+    input.profile.etcd.extraArgs = extraArgs;
+    const findings = planCluster(input).findings.filter(({ severity }) => severity !== 'note');
+    expect([...new Set(findings.map(({ severity, id }) => `${severity} ${id}`))]).toEqual(expected);
+  }
 });

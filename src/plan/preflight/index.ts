@@ -3,6 +3,7 @@
 import { groupBy } from '../../base/group.ts';
 import type { Runtime } from '../../runtimes/types.ts';
 import { checkBoot } from '../boot.ts';
+import { checkCompaction } from '../compaction.ts';
 import { flattenFindings, type PreflightFinding, stop } from '../finding.ts';
 import { checkJobs } from '../host-jobs.ts';
 import { checkRotation } from '../rotation-phases.ts';
@@ -119,6 +120,7 @@ const CHECKS: readonly Check[] = [
   checkPlainClients,
   checkKubeadmMinimum,
   checkFlags,
+  checkCompaction,
   byRuntime('settings'),
   checkTiming,
   checkEqualTiming,

@@ -19,15 +19,7 @@ import {
   getOfferedRelease,
   summarizeAutomaticInstall,
 } from '../automatic-install.ts';
-import {
-  FLAG_EXAMPLE,
-  formatFlags,
-  keepDefaults,
-  parseFlags,
-  summarizeFlags,
-  toExtraArgs,
-  validateFlags,
-} from '../etcd-flags.ts';
+import { FLAG_EXAMPLE, formatFlags, parseFlags, summarizeFlags, toExtraArgs, validateFlags } from '../etcd-flags.ts';
 import { normalizeVersion, validateEtcdVersion } from '../static-pod.ts';
 import type { ArchiveAnswer, QuestionEntry } from '../types.ts';
 
@@ -141,7 +133,7 @@ export const INSTALL: readonly QuestionEntry[] = [
     why: t`Every member starts with these flags. "etcd --help" lists them; most clusters need none. Flags for TLS, URLs, names and directories are not allowed, because they follow from the other settings. A change restarts the members one at a time.`,
     hint: () => t`separated by spaces, such as ${FLAG_EXAMPLE}`,
     validate: validateFlags,
-    parse: (text, answers) => ({ etcdFlags: keepDefaults(parseFlags(text), answers) }),
+    parse: (text) => ({ etcdFlags: parseFlags(text) }),
     format: ({ etcdFlags }) => formatFlags(etcdFlags),
     summarize: summarizeFlags,
     toProfile: ({ etcdFlags = [] }) => (etcdFlags.length === 0 ? {} : { etcd: { extraArgs: toExtraArgs(etcdFlags) } }),
