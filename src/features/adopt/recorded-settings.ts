@@ -44,8 +44,14 @@ export function addRecordedSettings(
   const parsed = parseProfile(builtProfile);
   if (!record?.isAgreed || !parsed.ok) return incomplete;
   const isUpgraded = (record.profile.etcd.version ?? version) !== version;
-  const differences = listDifferences(parsed.profile, record.profile)
-    .filter(({ path, from, to }) => !isRaisedDefault({ path, from: to, to: from }, record.profile, parsed.profile))
+  const allDifferences = listDifferences(parsed.profile, record.profile);
+  // Before 2.0, a record states the former default whether or not the user chose it.
+  const formerDefault = allDifferences.find(
+    ({ path, from, to }) =>
+      /^[01]\./.test(record.version) && isRaisedDefault({ path, from: to, to: from }, record.profile, parsed.profile),
+  );
+  const differences = allDifferences
+    .filter((each) => each !== formerDefault)
     .map(({ path }) => ({ path, name: path.join('.') }));
   const lostFields = differences.filter(
     ({ name }) => CA_ACCESS_FIELD.test(name) || (isUpgraded && ETCD_SOURCE_FIELD.test(name)),
@@ -77,5 +83,7 @@ export function addRecordedSettings(
   const addedReach = listReach({ profile: completed.profile, path: '' }).filter((line) => !reachBefore.includes(line));
   const notes = addedReach.map((line) => t`From the members’ record: ${line.trim()}`);
   if (lostFields.length > 0) notes.push(t`Not recovered: ${formatList(lostFields)}.`);
+  if (formerDefault)
+    notes.push(t`New certificates will be valid for 20 years. To keep 5 years, set certificates.validityDays to 1825.`);
   return { file, notes };
 }
