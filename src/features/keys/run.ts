@@ -79,32 +79,38 @@ function printPage(io: CommandIo, reference: string, page: LivePage, query: KeyQ
   io.out(`  ${quoteAll([...command, '--from', formatArgument(page.next)])}`);
 }
 
-/** Escapes a name that would be redacted, and then name another key, and a dash that would begin an option. */
-function formatArgument(name: string): string {
+/** Escapes a name that would be redacted, and then name another key. */
+function formatExactName(name: string): string {
   const text = formatKey(name);
-  return hasSecret(text) ? escapeBytes(name) : text.replace(/^-/, escapeBytes);
+  return hasSecret(text) ? escapeBytes(name) : text;
 }
+
+/** Also escapes a dash that would begin an option. */
+const formatArgument = (name: string): string => formatExactName(name).replace(/^-/, escapeBytes);
 
 const toPageJson = ({ member, hasQuorum, total, entries, next }: LivePage, { prefix }: KeyQuery) => ({
   member,
   quorum: hasQuorum,
-  prefix: formatKey(prefix),
+  prefix: formatExactName(prefix),
   total,
-  entries: entries.map(({ name, isFolder, ...facts }) => ({ name: formatKey(name), folder: isFolder, ...facts })),
+  entries: entries.map(({ name, isFolder, ...facts }) => ({ name: formatExactName(name), folder: isFolder, ...facts })),
   next: next === undefined ? null : formatArgument(next),
 });
 
 function toKeyJson({ member, hasQuorum, name, value, lease, leaseSeconds, ...revisions }: LiveKey) {
   const { text, isBinary, isRedacted } = formatValue(value);
+  // The JSON writer hides secrets once more, and may find one only in the escaped text.
+  const isHidden = isRedacted || hasSecret(text);
   return {
     member,
     quorum: hasQuorum,
-    key: formatKey(name),
+    key: formatExactName(name),
     bytes: value.length,
     ...revisions,
     lease: lease === '0' ? null : { id: formatLeaseId(lease), secondsLeft: leaseSeconds ?? null },
     binary: isBinary,
-    redacted: isRedacted,
+    redacted: isHidden,
+    exact: !isHidden && Buffer.from(text).equals(value),
     value: text,
   };
 }

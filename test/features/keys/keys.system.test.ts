@@ -79,6 +79,7 @@ describe.each(versions)('with etcd %s', { timeout: 120_000 }, (version) => {
       const third = await keys('many/', '--from', second.next);
       expect([first, second, third].map(({ entries }) => entries.length)).toEqual([100, 100, 50]);
       expect(third.next).toBeNull();
+      expect(await keys('--key', third.entries[0].name)).toMatchObject({ code: 0, key: third.entries[0].name });
     });
 
     it('have the value, revisions and lease that etcdctl reports', async () => {
@@ -95,6 +96,18 @@ describe.each(versions)('with etcd %s', { timeout: 120_000 }, (version) => {
       expect(odd).toMatchObject({ value: '\\x1b[2J\\xff\\x00\\x5c', binary: true, lease: null });
       expect((await keys('--key', 'huge')).value).toHaveLength(1_400_000);
       expect((await home.run(['keys', 'lab', '--key', 'huge'])).stdout).toMatch(/\nx{64000}\n$/);
+    });
+
+    it.each([
+      ['Grüße\n\t"\\x00"', { exact: true, redacted: false }],
+      ['password=hunter2secret', { exact: false, redacted: true }],
+      ['one\r\ntwo', { exact: false, redacted: false }],
+      ['\x1b[1m', { exact: false, redacted: false }],
+    ])('say in JSON whether the value %j is the stored one', async (value, expected) => {
+      await client.put('huge', value);
+      const key = await keys('--key', 'huge');
+      expect(key).toMatchObject(expected);
+      expect(key.value === value).toBe(expected.exact);
     });
 
     it.each([
