@@ -143,6 +143,26 @@ export class CaFiles {
     await writeAtomic(this.path(anchor, 'certificate'), ca.certificatePem, 0o644);
   }
 
+  /**
+   * Call before a first phase. A replaced intermediate CA can still sign in its parent's name, so its key is moved aside
+   * with the passphrase of its successor. Only the first phase knows that passphrase, so it prepares an encrypted copy.
+   */
+  async encryptOldKeys({ cas }: Rotation, passphrase: string | undefined): Promise<void> {
+    const folder = this.#path(ENCRYPTED_FOLDER);
+    await rm(folder, { recursive: true, force: true });
+    if (passphrase === undefined) return;
+    // Loaded on demand, because it brings node-forge.
+    const { encryptKey, isEncryptedKey } = await import('../pki/private-key.ts');
+    for (const anchor of ANCHORS) {
+      // If client and peer CAs are being merged, the `client` entry stands for both.
+      const isIntermediate = (cas[anchor] ?? cas.client)?.from.chainPem !== undefined;
+      const oldKey = await readIfExists(this.path(anchor, 'key'));
+      if (!isIntermediate || oldKey === undefined || isEncryptedKey(oldKey)) continue;
+      await mkdir(folder, { recursive: true, mode: 0o700 });
+      await writeAtomic(join(folder, getKeyFile(anchor)), encryptKey(oldKey, passphrase), 0o600);
+    }
+  }
+
   /** Begins a phase. The keys of new CAs come first, since the record names them. */
   async saveRotation(rotation: Rotation, keys: Partial<Record<Anchor, string>> = {}): Promise<void> {
     for (const anchor of ANCHORS)
@@ -194,6 +214,7 @@ export class CaFiles {
     if (rotation.phase !== 'removal') return this.saveRotation({ ...rotation, verified: true });
     const former = await this.#createFormerFolder(rotation);
     for (const anchor of ANCHORS) await this.#replace(anchor, rotation.cas[anchor], former);
+    await rm(this.#path(ENCRYPTED_FOLDER), { recursive: true, force: true });
     await rm(this.#path(ROTATION), { force: true });
   }
 
@@ -231,8 +252,7 @@ export class CaFiles {
     if (oldCertificate) await writeAtomic(this.#path(join(former, certificate)), oldCertificate, 0o644);
     // If the new key already has the usual name, an earlier attempt has moved the old one.
     if (hasNextKey || hasNoNewKey) await moveIfExists(this.#path(key), this.#path(join(former, key)));
-    if (hasNextKey && pair?.from.chainPem !== undefined)
-      await dropIfExposed(this.#path(join(former, key)), nextKeyPath);
+    await moveIfExists(this.#path(join(ENCRYPTED_FOLDER, key)), this.#path(join(former, key)));
     if (hasNextKey) await rename(nextKeyPath, this.#path(key));
     if (pair?.to.chainPem === undefined) await rm(this.path(anchor, 'chain'), { force: true });
     else await writeAtomic(this.path(anchor, 'chain'), pair.to.chainPem, 0o644);
@@ -245,19 +265,10 @@ export class CaFiles {
   }
 }
 
-/**
- * A replaced intermediate CA can still sign in its parent's name, and its parent can issue another at any time. So its key
- * is not kept without the passphrase that its successor has.
- */
-async function dropIfExposed(oldKeyPath: string, newKeyPath: string): Promise<void> {
-  // Loaded on demand, because it brings node-forge.
-  const { isEncryptedKey } = await import('../pki/private-key.ts');
-  const [oldKey = '', newKey = ''] = await Promise.all([oldKeyPath, newKeyPath].map((path) => readIfExists(path)));
-  if (isEncryptedKey(newKey) && !isEncryptedKey(oldKey)) await rm(oldKeyPath, { force: true });
-}
-
 /** Old CAs and their keys are kept in this folder, with a subfolder for each rotation. */
 const FORMER_FOLDER = 'former-ca';
+/** Holds encrypted copies of old keys until the rotation ends. */
+const ENCRYPTED_FOLDER = join(FORMER_FOLDER, 'pending');
 const STOLEN_FILE = 'stolen-ca.pem';
 const getFormerFolder = ({ since }: Pick<Rotation, 'since'>): string => join(FORMER_FOLDER, formatStamp(since));
 

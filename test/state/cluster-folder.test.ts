@@ -126,17 +126,14 @@ describe('a change of the CA', () => {
     expect(await state.cas.keyPath('client')).toBe(at('ca-key.pem'));
   });
 
-  it.each([
-    ['above', false],
-    [undefined, true],
-  ])('to an encrypted key, with the parent %s, keeps the unencrypted one: %s', async (chainPem, isKept) => {
+  it('moves an intermediate’s key aside as it is if no encrypted copy was prepared', async () => {
     const rotation = rotate('removal');
     const { from, to } = rotation.cas.client ?? expect.fail();
-    const cas = { client: { from: { ...from, chainPem }, to } };
+    const cas = { client: { from: { ...from, chainPem: 'above' }, to } };
     await state.saveCa('client', OLD);
     await state.cas.saveRotation({ ...rotation, cas }, { client: '-----BEGIN ENCRYPTED PRIVATE KEY-----' });
     await state.concludePhase();
-    expect(list().includes(`600 ${FORMER}/ca-key.pem`)).toBe(isKept);
+    expect(list()).toContain(`600 ${FORMER}/ca-key.pem`);
   });
 
   it.each([

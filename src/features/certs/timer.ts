@@ -14,22 +14,13 @@ import { confirmAction, reportDeclined } from '../../runner/confirm.ts';
 import type { AccessOptions } from '../../runner/connect-options.ts';
 import { loadSecretFiles } from '../../runner/converge.ts';
 import { ClusterState } from '../../state/cluster.ts';
-import { findInstalledTimer } from './auto-renewal/installed.ts';
+import { FILE_FLAGS, findInstalledTimer, listFileFlags } from './auto-renewal/installed.ts';
 import { getTimerProgram, writeLauncher } from './auto-renewal/launcher.ts';
 import { type LoginTarget, TimerPasswordError, tryCaLogin, tryHostLogins } from './auto-renewal/logins.ts';
 import { removeTimerRecord, updateTimerRecord } from './auto-renewal/record.ts';
 import type { TimerJob } from './render/renewal-timer.ts';
 import { findScheduler } from './scheduler.ts';
 import { type TextfileOptions, updateTextfile } from './textfile.ts';
-
-/** The options that a timer passes on to its runs. */
-const FILE_FLAGS = [
-  ['sudoPasswordFile', '--sudo-password-file'],
-  ['sshPasswordFile', '--ssh-password-file'],
-  ['caPassphraseFile', '--ca-passphrase-file'],
-  ['vaultCredentials', '--vault-credentials'],
-  ['textfile', '--textfile'],
-] as const;
 
 /**
  * Shows the timer's files, and installs or removes it.
@@ -106,8 +97,7 @@ export async function setUpChosenTimer(io: CommandIo, name: string, access: Acce
 /** The file options of the installed timer. The app has no flags, and setting a timer up again must not lose them. */
 async function readTimerOptions(io: CommandIo, name: string): Promise<TextfileOptions> {
   const { flags = [] } = (await findInstalledTimer(io, name)) ?? {};
-  const presentFlags = FILE_FLAGS.filter(([, flag]) => flags.includes(flag));
-  return Object.fromEntries(presentFlags.map(([option, flag]) => [option, flags[flags.indexOf(flag) + 1]]));
+  return Object.fromEntries(listFileFlags(flags).map(({ option, path }) => [option, path]));
 }
 
 async function installTimer(io: CommandIo, prepared: Awaited<ReturnType<typeof prepareTimer>>): Promise<void> {

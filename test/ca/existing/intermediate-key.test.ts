@@ -1,5 +1,5 @@
 /** How the key of an intermediate CA is protected, on a fake cluster. */
-import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { listSecrets } from '../../../src/features/certs/theft/secrets.ts';
@@ -22,10 +22,12 @@ const OWN = 'several other words here';
 const WARNING = 'trusted wherever your root CA is';
 const env = { ETCD_WIZARD_CA_PASSPHRASE: PARENT };
 
-async function expectEncrypted(file: string, passphrase: string): Promise<void> {
+async function expectEncrypted(file: string, passphrase: string): Promise<string> {
   const key = await readFile(join(cluster.state.folder, file), 'utf8');
   expect(isEncryptedKey(key)).toBe(true);
-  expect(decryptKey(key, passphrase)).toContain('BEGIN PRIVATE KEY');
+  const opened = decryptKey(key, passphrase);
+  expect(opened).toContain('BEGIN PRIVATE KEY');
+  return opened;
 }
 
 async function createRoot(passphrase?: string): Promise<void> {
@@ -57,10 +59,16 @@ it('gets another passphrase with --encrypt-ca', async () => {
 it('has none under a parent without one, and gets it in a rotation once the parent has one', async () => {
   await createRoot();
   await cluster.expectRun(`${REPLAY} --yes`, 0, WARNING, { env });
-  expect(isEncryptedKey((await cluster.state.cas.key('client')) ?? '')).toBe(false);
+  const oldKey = (await cluster.state.cas.key('client')) ?? '';
+  expect(isEncryptedKey(oldKey)).toBe(false);
   await writeFile(existing.keyFile, encryptKey(await readFile(existing.keyFile, 'utf8'), PARENT));
   await cluster.expectRun('certs rotate-ca lab --yes --json', 0, '"intermediate-key"', { env });
   await expectEncrypted('next-ca-key.pem', PARENT);
+  await cluster.expectRun('certs rotate-ca lab --all-phases --yes', 0, [], { env });
+  const folders = await readdir(join(cluster.state.folder, 'former-ca'));
+  expect(folders).toHaveLength(1);
+  const keptKey = await expectEncrypted(`former-ca/${folders[0]}/ca-key.pem`, PARENT);
+  expect(keptKey).toBe(oldKey);
 });
 
 it.each([
@@ -88,9 +96,13 @@ it('says how to give an installed timer the passphrase that a rotation brings', 
     mode: 0o755,
   });
   const PATH = `${bin}:${process.env.PATH}`;
-  await cluster.expectRun('certs renew lab --timer --yes', 0, [], { env: { PATH } });
+  const textfile = join(cluster.path, 'etcd.prom');
+  const vaultFile = join(cluster.path, 'vault.env');
+  await writeFile(vaultFile, 'VAULT_TOKEN=unused-token\n', { mode: 0o600 });
+  const timer = `certs renew lab --timer --vault-credentials ${vaultFile} --textfile ${textfile}`;
+  await cluster.expectRun(`${timer} --yes`, 0, [], { env: { PATH } });
   await writeFile(existing.keyFile, encryptKey(await readFile(existing.keyFile, 'utf8'), PARENT));
-  const step = 'certs renew lab --timer --ca-passphrase-file';
+  const step = `${timer} --ca-passphrase-file`;
   await cluster.expectRun('certs rotate-ca lab --all-phases --yes', 0, step, { env: { ...env, PATH } });
   await writeFile(join(cluster.path, 'passphrase'), PARENT, { mode: 0o600 });
   await cluster.expectRun(`${step} passphrase --yes`, 0, [], { env: { PATH } });

@@ -101,3 +101,18 @@ export async function findMissingProgram(
   const versionOutput = await run({ ...io, environment: { ...io.environment, PATH: '/usr/bin:/bin' } }, command);
   return versionOutput === undefined ? missingFile : undefined;
 }
+
+/** The options that a timer passes on to its runs. */
+export const FILE_FLAGS = [
+  ['sudoPasswordFile', '--sudo-password-file'],
+  ['sshPasswordFile', '--ssh-password-file'],
+  ['caPassphraseFile', '--ca-passphrase-file'],
+  ['vaultCredentials', '--vault-credentials'],
+  ['textfile', '--textfile'],
+] as const;
+
+/** @param flags those of an installed timer */
+export const listFileFlags = (flags: readonly string[]): { option: string; flag: string; path: string }[] =>
+  FILE_FLAGS.flatMap(([option, flag]) =>
+    flags.includes(flag) ? { option, flag, path: flags[flags.indexOf(flag) + 1] ?? '' } : [],
+  );

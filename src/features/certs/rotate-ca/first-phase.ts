@@ -49,6 +49,7 @@ interface NewCa {
   /** By anchor, which is what a CA is trusted for: clients or peers. */
   cas: Partial<Record<Anchor, CaPart>>;
   keys?: RotationStep['keys'];
+  passphrase?: RotationStep['passphrase'];
   /** A client certificate from the new CA; absent if the CA cannot sign right away. */
   client?: IssuedLeaf;
 }
@@ -123,6 +124,7 @@ async function createOwnCas({ profile, source, passphrase: givenPassphrase, now 
         passphrase === undefined ? keyPem : encryptKey(keyPem, passphrase),
       ]),
     ),
+    passphrase,
     ...(await issueTestClient(profile, createdCas.get('client'), now)),
   };
 }

@@ -25,6 +25,8 @@ export interface RotationStep {
   previousRotation?: Rotation;
   /** Keys of new CAs as they are stored, possibly encrypted; only with the first phase. */
   keys?: Partial<Record<Anchor, string>>;
+  /** The passphrase of `keys`. */
+  passphrase?: string | undefined;
   /** A client certificate from the new CA, used to test which members already trust it. */
   client?: IssuedLeaf;
 }
@@ -94,7 +96,7 @@ export function getNextStep(rotation: Rotation, now: number, isGivenUp = false):
  */
 export async function beginPhase(
   { state, profile, profileName }: Pick<ConvergeOptions, 'state' | 'profile' | 'profileName'>,
-  { rotation, previousRotation, keys, client }: RotationStep,
+  { rotation, previousRotation, keys, passphrase, client }: RotationStep,
 ): Promise<void> {
   if (!isDeepStrictEqual(await state.cas.stored(), previousRotation))
     throw new WizardError('state', t`Another run has since continued the CA rotation for ${profile.name}.`, {
@@ -102,7 +104,10 @@ export async function beginPhase(
     });
   // The "probe" is a second client certificate, for members that refuse the main one. An earlier rotation, unrecorded
   // or abandoned, may have left one. Only a first phase that creates CAs has keys.
-  if (previousRotation === undefined || keys) await state.clients.deleteProbe();
+  if (previousRotation === undefined || keys) {
+    await state.clients.deleteProbe();
+    await state.cas.encryptOldKeys(rotation, passphrase);
+  }
   // This phase replaces the client certificate, so the old one is kept for members that do not trust the new CA yet.
   const replacesClient =
     rotation.phase === 'certificates' || (rotation.atOnce && previousRotation?.phase !== 'certificates');

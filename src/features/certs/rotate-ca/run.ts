@@ -28,7 +28,7 @@ import { createOwnFileError } from '../../../runner/profile-edit.ts';
 import type { Converge, OperationRequest } from '../../../runner/run.ts';
 import { ClusterState } from '../../../state/cluster.ts';
 import { readIfExists } from '../../../state/files.ts';
-import { findInstalledTimer } from '../auto-renewal/installed.ts';
+import { findInstalledTimer, listFileFlags } from '../auto-renewal/installed.ts';
 import { listRemainingAccess, THIEF_HAS_ACCESS, warnOfWaiting, withSelfSigned } from '../theft/access.ts';
 import { formatCommands, type RotateFlags } from './command-line.ts';
 import { createFirstStep } from './first-phase.ts';
@@ -131,7 +131,7 @@ async function listTimerSteps(io: CommandIo, name: string, state: ClusterState):
   if (!hasEncryptedKey({ keys })) return [];
   const { flags } = (await findInstalledTimer(io, basename(state.folder))) ?? {};
   if (flags === undefined || flags.includes('--ca-passphrase-file')) return [];
-  const fileFlags = flags.flatMap((flag, index) => (flag.endsWith('file') ? [flag, flags[index + 1] ?? ''] : []));
+  const fileFlags = listFileFlags(flags).flatMap(({ flag, path }) => [flag, path]);
   return [
     '',
     t`The renewal timer needs the new key’s passphrase, in a file that only you can read:`,
