@@ -16,7 +16,7 @@ export interface JoiningHost {
 }
 
 /** The settings of a host that the flags `--address` and `--dns-name` cannot express. */
-export type HostDetails = Pick<HostAnswer, 'dnsNames' | 'zone' | 'ssh'>;
+export type HostDetails = Partial<Pick<HostAnswer, 'dnsNames' | 'zone' | 'ssh'>>;
 
 export function toJoiningHost(host: HostAnswer): JoiningHost {
   const { name, dnsNames, zone, ssh } = host;

@@ -49,7 +49,10 @@ export function defineMemberCommands(member: CliCommand): void {
       command.repeatableOption('--address <ip>', 'new address of the host, or NAME=IP; default: from the profile');
     else if (verb !== 'remove')
       command.option('--address <ip>', 'address of the host, or user@ip:port; default: from the profile');
-    if (verb === 'replace') command.option('--name <new>', 'name of the new member; default: the old name');
+    if (verb === 'replace')
+      command
+        .option('--name <new>', 'name of the new member; default: the old name')
+        .option('--zone <zone>', 'zone of the new host; default: the old zone');
     if (verb !== 'remove') command.option('--dns-name <name>', 'DNS name of the host, for clusters that use names');
     command.advancedOptions();
     if (verb !== 'remove')

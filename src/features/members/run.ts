@@ -42,6 +42,8 @@ export interface MemberOptions {
   details?: HostDetails | undefined;
   /** For `replace`: the name of the new member. */
   name?: string;
+  /** For `replace`: the flag's form of `details.zone`. */
+  zone?: string;
   takeOver?: string[];
   despiteFaults?: boolean;
   /** For `add`: further members, which join one after another. */
@@ -106,7 +108,8 @@ async function buildChange(
     address = [],
     addresses,
     dnsName,
-    details,
+    zone,
+    details = zone === undefined ? undefined : { zone },
     more = [],
     name: replacementName,
     takeOver = [],
@@ -161,7 +164,7 @@ async function buildChange(
   // The wizard does not edit a profile that was given by its path.
   if (!loaded.stored && !isDeepStrictEqual(file, loaded.file))
     throw createOwnFileError(loaded, [
-      t`Add these hosts to the file, then run the same command again:`,
+      t`Replace the list of hosts in the file with this one, then run the same command again:`,
       ...file.hosts.map((host) => `  - ${JSON.stringify(host)}`),
     ]);
   const command = formatOwnCommand(['member', verb, reference, ...listArguments(change, more)], {
@@ -241,5 +244,6 @@ function listArguments(change: Change, more: readonly JoiningHost[]): string[] {
     ...Object.entries(addresses).flatMap((pair) => ['--address', pair.join('=')]),
     ...(dnsName === undefined ? [] : ['--dns-name', dnsName]),
     ...(newName === undefined ? [] : ['--name', newName]),
+    ...(verb === 'replace' && details?.zone !== undefined ? ['--zone', details.zone] : []),
   ];
 }

@@ -51,6 +51,16 @@ it.each<[MemberOptions, words: string, saved: string, retired?: string]>([
     'pi2',
   ],
   [
+    { verb: 'replace', member: 'pi2', details: { zone: 'attic' } },
+    'replace lab pi2 --zone attic',
+    'pi1=10.0.11.1 pi2=10.0.21.1 when signed',
+  ],
+  [
+    { verb: 'replace', member: 'pi2', zone: 'attic' },
+    'replace lab pi2 --zone attic',
+    'pi1=10.0.11.1 pi2=10.0.21.1 when signed',
+  ],
+  [
     { verb: 'update', member: 'pi2', address: ['10.0.41.1', NEW] },
     `update lab pi2 --address ${NEW}`,
     `pi1=10.0.11.1 pi2=${NEW} when signed`,
