@@ -13,6 +13,7 @@ interface Result {
   task: string;
   /** The run did all that it was asked for. */
   isComplete: boolean;
+  hasStartedActions: boolean;
   /** The run's summary. */
   lines: readonly string[];
 }
@@ -45,15 +46,18 @@ export class ExitMessages {
     // An earlier summary may recommend the command that has now succeeded. That line is dropped.
     const recommendsThisRun = (line: string) =>
       isComplete && command !== undefined && line.startsWith(nameProgram(`  etcd-wizard ${command} ${cluster} `));
+    // A retry that was refused has changed nothing, so what the earlier run did and left undone still holds.
+    const isRefused = !isSuccess(outcome) && !hasStartedActions;
+    const isReplaced = (earlier: Result) =>
+      earlier.task === task && !earlier.isComplete && !(isRefused && earlier.hasStartedActions);
     // Removing the cluster also drops its successes.
     const isObsolete = (earlier: Result) =>
-      earlier.cluster === cluster &&
-      (outcome === 'removed' || !this.#isCurrent(earlier) || (earlier.task === task && !earlier.isComplete));
+      earlier.cluster === cluster && (outcome === 'removed' || !this.#isCurrent(earlier) || isReplaced(earlier));
     this.#errors = [];
     this.#results = this.#results
       .filter((earlier) => !isObsolete(earlier))
       .map((earlier) => ({ ...earlier, lines: earlier.lines.filter((line) => !recommendsThisRun(line)) }));
-    this.#results.push({ cluster, task, isComplete, lines: summary });
+    this.#results.push({ cluster, task, isComplete, hasStartedActions, lines: summary });
   }
 
   /** A failure is printed as long as it counts for the exit code. */

@@ -45,3 +45,13 @@ it('still fails if hosts were changed before a refusal and a declined plan', () 
   messages.addResult('lab', undefined, DECLINED, false);
   expect(results.getExitCode()).toBe(1);
 });
+
+it('reports a failed setup together with the latest refusal to resume it, until a run gets further', () => {
+  const messages = new ExitMessages();
+  messages.addResult('lab', undefined, { outcome: 'failed', summary: ['pi2 did not start.'] }, true);
+  messages.addResult('lab', undefined, { ...REFUSAL, summary: ['pi1 is locked.'] }, false);
+  messages.addResult('lab', undefined, REFUSAL, false);
+  expect(messages.list()).toEqual(['pi2 did not start.', ...REFUSAL.summary]);
+  messages.addResult('lab', undefined, { outcome: 'failed', summary: ['pi3 did not start.'] }, true);
+  expect(messages.list()).toEqual(['pi3 did not start.']);
+});
