@@ -1,7 +1,9 @@
 /** Makes key pairs and writes keys, all with node:crypto. */
+
 import { createHash, createPublicKey, generateKeyPair, type KeyObject } from 'node:crypto';
 import { availableParallelism } from 'node:os';
 import { promisify } from 'node:util';
+import { createInterruptedError } from '../base/errors.ts';
 import type { KeyAlgorithm } from '../profile/schema.ts';
 import { expectTag, readSequence, TAG } from './der-reader.ts';
 
@@ -19,16 +21,23 @@ export async function createKeyPair(algorithm: KeyAlgorithm): Promise<{ privateK
   return generate('rsa', { modulusLength: Number(algorithm.slice('rsa-'.length)) });
 }
 
-/** Maps items that each need a new key, with as many at once as key generation can use. Keeps their order. */
+/**
+ * Maps items that each need a new key, with as many at once as key generation can use. Keeps their order.
+ * @throws WizardError `interrupted` before the next item once `signal` has aborted: many RSA keys take minutes
+ */
 export async function mapWithKeyThreads<In, Out>(
   items: readonly In[],
   work: (item: In) => Promise<Out>,
+  signal?: AbortSignal,
 ): Promise<Out[]> {
   const results: Out[] = [];
   // All workers share this iterator, so each item is taken once.
   const queue = items.entries();
   const worker = async () => {
-    for (const [index, item] of queue) results[index] = await work(item);
+    for (const [index, item] of queue) {
+      if (signal?.aborted) throw createInterruptedError();
+      results[index] = await work(item);
+    }
   };
   await Promise.all(Array.from({ length: KEYS_AT_ONCE }, worker));
   return results;

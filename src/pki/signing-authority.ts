@@ -12,15 +12,19 @@ import type { Anchor, CertificateAuthority } from './types.ts';
  * @param now returns epoch milliseconds
  */
 export const createAuthority = (cas: Readonly<Record<Anchor, OpenCa>>, now: () => number): CertificateAuthority => ({
-  issue: (specs) =>
-    mapWithKeyThreads(specs, async (spec) => {
-      try {
-        return await issueLeaf(cas[spec.anchor], spec, now());
-      } catch (cause) {
-        if (!(cause instanceof WizardError)) throw cause;
-        const { code, message, why, next } = cause;
-        const step = t`issuing ${spec.id}`;
-        throw new WizardError(code, message, { step, host: spec.host, why, next, cause });
-      }
-    }),
+  issue: (specs, signal) =>
+    mapWithKeyThreads(
+      specs,
+      async (spec) => {
+        try {
+          return await issueLeaf(cas[spec.anchor], spec, now());
+        } catch (cause) {
+          if (!(cause instanceof WizardError)) throw cause;
+          const { code, message, why, next } = cause;
+          const step = t`issuing ${spec.id}`;
+          throw new WizardError(code, message, { step, host: spec.host, why, next, cause });
+        }
+      },
+      signal,
+    ),
 });

@@ -70,9 +70,9 @@ export interface CertificateInfo {
 export interface CertificateAuthority {
   /**
    * Issues certificates for new keys, which are generated in this process.
-   * @throws WizardError `pki`
+   * @throws WizardError `pki`, `interrupted`
    */
-  issue(specs: readonly LeafSpec[]): Promise<IssuedLeaf[]>;
+  issue(specs: readonly LeafSpec[], signal?: AbortSignal): Promise<IssuedLeaf[]>;
 }
 
 /** Files' contents, in memory. */

@@ -24,7 +24,7 @@ export async function makeRequests(
   context: ApplyContext,
   { host, leaves, folder }: ActionOf<'request'>,
 ): Promise<void> {
-  const csrs = await mapWithKeyThreads(leaves, createCsr);
+  const csrs = await mapWithKeyThreads(leaves, createCsr, context.signal);
   context.touched.add(host);
   if (folder === undefined) {
     // Without a folder on a host, these are clients' keys, which stay on this computer.

@@ -93,7 +93,7 @@ export async function tryRenewal(
   if (problem !== undefined)
     throw new WizardError('pki', problem.what, { step: t`renewal`, why: problem.why, next: problem.remedy });
   // Signing is not tested with Vault, which keeps a record of every certificate. The inspection has checked its roles.
-  if (signs === 'now' && !signsAfterLogin(profile)) await (await context.authority()).issue(leaves);
+  if (signs === 'now' && !signsAfterLogin(profile)) await (await context.authority()).issue(leaves, context.signal);
   report.renewal = signs === 'now' ? 'works' : 'by-hand';
 }
 

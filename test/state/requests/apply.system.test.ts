@@ -92,6 +92,12 @@ describe.runIf(isRoot)('certificate requests on a host', () => {
     expect((await state.read()).requests?.['pi1/server']?.publicKey).toBe(readPublicKey(readPendingKey()));
   });
 
+  it('get no keys after Ctrl-C', async () => {
+    const interrupted = { ...context, signal: AbortSignal.abort() };
+    await expect(makeRequests(interrupted, requestOn([leafSpec()]))).rejects.toMatchObject({ code: 'interrupted' });
+    expect([...context.touched]).toEqual([]);
+  });
+
   it('are not recorded when the host’s folder cannot be written', async () => {
     writeFileSync(host, 'a file in the way');
     await expect(makeRequests(context, requestOn([leafSpec()]))).rejects.toThrow(WizardError);
