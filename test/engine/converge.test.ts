@@ -206,13 +206,13 @@ describe('a run that changes the cluster', () => {
   });
 
   it.each([
-    [false, ['earlier', 'new']],
+    [undefined, ['earlier', 'new']],
     [true, ['earlier']],
-  ])('records a new revocation only with a whole plan; unfinished: %s', async (isPreliminary, expected) => {
-    const revoked = ['earlier', 'new'].map((serial) => ({ serial, authorities: [] }));
-    state.revocation = { certificates: revoked.slice(1) } as never;
+  ] as const)('records a new revocation only with a whole plan; unfinished: %s', async (isPreliminary, expected) => {
+    const revoked = ['earlier', 'new'].map((serial) => ({ serial, at: 0, authorities: [] }));
+    state.revocation = { certificates: revoked.slice(1) };
     const save = vi.spyOn(state, 'saveResolved').mockRejectedValue(new WizardError('state', 'It ends here.'));
-    await run([plan(['mend:a'], { isPreliminary, resolved: { revoked } } as never)]);
+    await run([plan(['mend:a'], { isPreliminary, resolved: { token: 'lab-1', versions: {}, revoked } })]);
     expect(save.mock.calls[0]?.[0].revoked?.map(({ serial }) => serial)).toEqual(expected);
   });
 

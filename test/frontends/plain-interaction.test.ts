@@ -115,7 +115,8 @@ describe('the questions of a run', () => {
     for (const [ask, ...typed] of CASES) {
       const { io, stdin, take } = open('dumb');
       stdin.push(`${typed.join('\n')}\n`);
-      const result = await ask(createInteraction({ ...io, flags: {}, secrets: {} } as never));
+      const flags = { plain: false, json: false, yes: false, color: false, verbose: false };
+      const result = await ask(createInteraction({ ...io, flags, secrets: {} }));
       shown.push(`${take()}\n${JSON.stringify(typed)} gives ${JSON.stringify(result)}\n`);
     }
     await expect(shown.join('\n')).toMatchFileSnapshot('plain-terminal.txt');

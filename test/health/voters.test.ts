@@ -10,7 +10,10 @@ function fakeLeader(...answers: string[][]) {
     const peers = (answers.length > 1 ? answers.shift() : answers[0]) ?? [];
     return JSON.stringify({ 'raft.status': { progress: Object.fromEntries(peers.map((id) => [id, {}])) } });
   });
-  const members = async () => ({ members: ['10', '11', '12'].map((id) => ({ id })) }) as never;
+  const members = async () => ({
+    clusterId: '1',
+    members: ['10', '11', '12'].map((id) => ({ id, name: id, peerUrls: [], clientUrls: [], isLearner: false })),
+  });
   return { readPage, members };
 }
 

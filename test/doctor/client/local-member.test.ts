@@ -1,4 +1,5 @@
 /** A client that dials loopback, where nothing listens. The host's etcd is a fake, and so is its discovery. */
+
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -9,6 +10,7 @@ import { readClientConfigs } from '../../../src/doctor/client/read/index.ts';
 import type { ClientConfig } from '../../../src/doctor/client/types.ts';
 import { testClient } from '../../../src/doctor/gather/client-check/index.ts';
 import { createLocalHost } from '../../../src/doctor/gather/client-check/local-host.ts';
+import { NO_SCRIPTS } from './no-scripts.ts';
 
 const server = createServer((_, response) => response.end('{}'));
 await once(server.listen(0, '127.0.0.2'), 'listening');
@@ -16,7 +18,7 @@ const { port } = server.address() as AddressInfo;
 afterAll(() => void server.close());
 
 const host = {
-  ...createLocalHost({ HOME: tmpdir() }, {} as never),
+  ...createLocalHost({ HOME: tmpdir() }, NO_SCRIPTS),
   findEtcds: async () => ({
     etcds: [{ isRunning: true, urlsByFlag: { 'listen-client-urls': [`http://127.0.0.2:${port}`] } }],
   }),

@@ -1,4 +1,5 @@
 /** Failures that only the settings of the host's etcd explain. The servers are fakes, and so is their discovery. */
+
 import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -17,6 +18,7 @@ import type { ClientHost } from '../../../src/doctor/gather/client-check/host.ts
 import { testClient } from '../../../src/doctor/gather/client-check/index.ts';
 import { createLocalHost } from '../../../src/doctor/gather/client-check/local-host.ts';
 import { makeAuthority } from '../../health/cluster.ts';
+import { NO_SCRIPTS } from './no-scripts.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'member-settings-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -52,7 +54,7 @@ const denying = await serve({}, (_, response) =>
 );
 const closed = 'https://127.0.0.1:9';
 
-const localHost = createLocalHost({ HOME: folder }, {} as never);
+const localHost = createLocalHost({ HOME: folder }, NO_SCRIPTS);
 
 async function measure(line: string, etcd?: Partial<HostEtcd>, changes: Partial<ClientHost> = {}) {
   const etcds = etcd ? [{ isRunning: true, urlsByFlag: {}, ...etcd }] : [];
@@ -133,7 +135,7 @@ describe('a rejected certificate', () => {
   const withList = (serials: string[]): Partial<ClientHost> => ({
     readFiles: async (paths, account) =>
       paths[0] === crl.path
-        ? [{ ...crl, exists: true, certificates: [], crl: { serials } as never }]
+        ? [{ ...crl, exists: true, certificates: [], crl: { issuer: '', thisUpdate: 0, serials } }]
         : localHost.readFiles(paths, account),
   });
   const onClientPort = { urlsByFlag: { 'listen-client-urls': [rejecting] } };

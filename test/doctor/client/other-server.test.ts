@@ -1,4 +1,5 @@
 /** A client that dials another port than the member's. The member, the other servers and the discovery are fakes. */
+
 import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
@@ -13,6 +14,7 @@ import { testClient } from '../../../src/doctor/gather/client-check/index.ts';
 import { createLocalHost } from '../../../src/doctor/gather/client-check/local-host.ts';
 import { Home } from '../../support/home.ts';
 import { Certificates } from '../clients/certificates.ts';
+import { NO_SCRIPTS } from './no-scripts.ts';
 
 const { path: folder } = new Home();
 const certificates = new Certificates(join(folder, 'certificates'));
@@ -109,7 +111,7 @@ it('gives python-etcd3 a CA file, without which it ignores its certificate', asy
   const path = join(folder, 'app.pem');
   await writeFile(path, pair.certificate + pair.key);
   const call = `etcd3.client(host="127.0.0.1", port=${port}, cert_cert="${path}", cert_key="${path}")`;
-  const host = { ...createLocalHost({ HOME: folder }, {} as never), findEtcds: async () => ({ etcds: [] }) };
+  const host = { ...createLocalHost({ HOME: folder }, NO_SCRIPTS), findEtcds: async () => ({ etcds: [] }) };
   const config = readClientConfigs(call)[0] as ClientConfig;
   const test = await testClient({ host, config, user: host.login, signal: AbortSignal.timeout(20_000) });
   expect(listOutcomes(test)[0]?.failure).toMatchObject({

@@ -237,7 +237,7 @@ describe('the JSON gateway', () => {
         lastAt: evidence.at,
         count: 9,
       };
-      pi2.resources = { places: {}, nearby: [] } as never;
+      pi2.resources = { places: {}, nearby: [], tools: {}, peers: [] };
       set(pi2, 'enable-grpc-gateway', 'true');
       redial(evidence, { to: 'pi2' }, { etcd: undefined });
       Object.assign(evidence, { client: undefined, lines: [line] });
@@ -256,7 +256,7 @@ describe('the JSON gateway', () => {
     [60_000, undefined, []],
   ])('is judged without a response or a log by a CA file that etcd has loaded: %i ms, %j', async (age, etcd, ids) => {
     const withoutClient: Break = ({ evidence, pi2 }) => {
-      pi2.resources = { places: {}, nearby: [] } as never;
+      pi2.resources = { places: {}, nearby: [], tools: {}, peers: [] };
       set(pi2, 'enable-grpc-gateway', 'true');
       Object.assign(pi2.files['client-ca'] ?? {}, { modifiedAt: (pi2.process?.startedAt ?? 0) + age });
       redial(evidence, { to: 'pi2' }, { etcd });

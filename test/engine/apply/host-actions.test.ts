@@ -30,12 +30,11 @@ function prepare(answer = {}) {
 
 it('a static pod that does not stop is reported with the reason', async () => {
   const { context } = prepare({ code: 74 });
-  await expect(stopForeign(context, { id: 'stop-foreign:pi1', host: 'pi1', pod: true } as never)).rejects.toMatchObject(
-    {
-      host: 'pi1',
-      why: expect.stringContaining('The kubelet did not stop it in time.'),
-    },
-  );
+  const action = { id: 'stop-foreign:pi1', host: 'pi1', title: '', why: '', reason: '', commands: [], service: 'etcd' };
+  await expect(stopForeign(context, { ...action, kind: 'stop-foreign', pod: true })).rejects.toMatchObject({
+    host: 'pi1',
+    why: expect.stringContaining('The kubelet did not stop it in time.'),
+  });
 });
 
 it('data for which there is no room is reported with both sizes', async () => {

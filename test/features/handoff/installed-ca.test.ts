@@ -28,7 +28,8 @@ it.each([
   ['no certificate', 'text', true],
 ])('decides whether to ask before it replaces a file with %s', async (_title, text, isAsked) => {
   const issuerKeyId = inspectCertificate(former.pem).subjectKeyId;
-  const read = vi.spyOn(ClientLog.prototype, 'read').mockResolvedValue([{ issuerKeyId, copies: [] }] as never);
+  const issued = { client: 'app', fingerprint: '', issuer: '', issuerKeyId, notAfter: 0, copies: [] };
+  const read = vi.spyOn(ClientLog.prototype, 'read').mockResolvedValue([issued]);
   onTestFinished(() => read.mockRestore());
   cluster.hosts.pi1.files.set(place.files.ca, { text, mode: '0644' });
   const io = fakeIo(cluster.path);
