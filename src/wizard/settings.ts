@@ -27,6 +27,10 @@ export function openSettings(file: ProfileFile): WizardDraft {
   return { version: 1, answers, answered: QUESTIONS.map(({ id }) => id), typed: {}, current: 'review' };
 }
 
+/** Compares the resulting profiles, because answers also hold what the wizard has looked up, such as a CA's details. */
+export const hasEdits = (opened: WizardDraft | undefined, answers: Answers): boolean =>
+  opened !== undefined && JSON.stringify(buildProfile(opened.answers)) !== JSON.stringify(buildProfile(answers));
+
 /**
  * Applies to the profile only what differs between the two sets of answers. Fields without a question stay as they are.
  */

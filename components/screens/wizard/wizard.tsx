@@ -5,6 +5,7 @@ import { t } from '../../../src/base/language.ts';
 import { useWindowSize } from '../../../src/terminal/ink.ts';
 import { getMessage, getQuestion, reduce, startWizard, toDraft } from '../../../src/wizard/reducer.ts';
 import { acceptDefaults } from '../../../src/wizard/sequence.ts';
+import { hasEdits } from '../../../src/wizard/settings.ts';
 import type { Question, QuestionId, WizardContext, WizardDraft, WizardState } from '../../../src/wizard/types.ts';
 import { Frame } from '../../frame.tsx';
 import { LEVEL, useBindings } from '../../keys.tsx';
@@ -12,6 +13,7 @@ import { bold, dim, line } from '../../lines.ts';
 import { type PromptQueue, usePrompt } from '../../prompt-queue.ts';
 import { renderSteps, type StepName } from '../../steps.ts';
 import { useLoaded } from '../../use-loaded.ts';
+import { ConfirmScreen } from '../confirm-screen.tsx';
 import { ErrorScreen } from '../message-screens.tsx';
 import { PromptScreen } from '../prompt-screen.tsx';
 import { CheckQuestion } from './check.tsx';
@@ -58,6 +60,7 @@ function WizardQuestions(props: WizardProps & { context: WizardContext; draft: W
   const { state, setState, dispatch, error, dismissError } = useWizardState(props, start, waitForLogins);
   const [isResumed, setResumed] = useState(draft !== undefined);
   const [isWhyShown, showWhy] = useState(false);
+  const [isLeaving, setLeaving] = useState(false);
   const openedRow = useRef<QuestionId>(undefined);
   const prompt = usePrompt(prompts);
   const question = getQuestion(state);
@@ -72,7 +75,8 @@ function WizardQuestions(props: WizardProps & { context: WizardContext; draft: W
     onCancel(toDraft(state) === undefined ? undefined : t`Your answers are saved. Choose New cluster to resume.`);
   const onBack = () => {
     // The review is the first screen of a saved cluster's settings.
-    if (settingsOf !== undefined && question.kind === 'review') return leave();
+    if (settingsOf !== undefined && question.kind === 'review')
+      return hasEdits(draft, state.answers) ? setLeaving(true) : leave();
     const previousState = reduce(state, { type: 'back' });
     // If going back does not change the open question, it is the first one.
     if (previousState.current !== state.current) setState(previousState);
@@ -97,6 +101,17 @@ function WizardQuestions(props: WizardProps & { context: WizardContext; draft: W
   );
 
   if (error !== undefined) return <ErrorScreen error={error} onBack={dismissError} />;
+  if (isLeaving)
+    return (
+      <ConfirmScreen
+        title={t`Settings`}
+        what={[t`Your changes are not saved. "Show the plan" applies them.`]}
+        question={t`Discard your changes?`}
+        yes={t`discard`}
+        no={t`keep editing`}
+        onAnswer={(isAgreed) => (isAgreed ? leave() : setLeaving(false))}
+      />
+    );
   // Prompts, such as for a password, appear only while the wizard waits for the logins or the CA check, so that they
   // never interrupt typing.
   if ((logins.isWaiting || question.kind === 'check') && prompt !== undefined)

@@ -30,6 +30,7 @@ export async function changeSettingsWithPrompts(tools: MenuTools, name: string):
   const options: PlainWizardOptions = {
     ...services,
     settingsOf: name,
+    draft,
     context: { ...(await services.loadWizardContext()), asksEssentialsOnly: true, takenNames: [], fixed: FIXED },
     saveDraft: async () => {},
     checkDownload: async () => ({ problem: '' }),

@@ -15,9 +15,9 @@ export interface PlainWizardOptions
     | 'checkDownload'
   > {
   context: WizardContext;
-  /** Name of the saved cluster whose settings are edited. They have no draft. */
+  /** Name of the saved cluster whose settings are edited. */
   settingsOf?: string;
-  /** An unfinished wizard that the user may continue. */
+  /** An unfinished wizard that the user may continue. With `settingsOf`, the saved settings. */
   draft?: WizardDraft;
   /** Answers from flags or a file; the wizard continues from there. */
   preset?: WizardDraft;

@@ -23,6 +23,7 @@ import {
 } from '../../wizard/reducer.ts';
 import { listHints } from '../../wizard/review.ts';
 import { acceptDefaults } from '../../wizard/sequence.ts';
+import { hasEdits } from '../../wizard/settings.ts';
 import type { Answers, WizardDraft, WizardState } from '../../wizard/types.ts';
 import { isInputEnded } from './lines.ts';
 import { isRejectedFromPipe, type Prompter } from './prompter.ts';
@@ -57,6 +58,9 @@ export async function askWizardQuestions(
       const again: boolean = state !== previous && state.current === previous?.current;
       previous = state;
       state = endWithReview(state, await askQuestion(prompter, state, options, again));
+      const losesEdits = !isNew && state.status === 'cancelled' && hasEdits(options.draft, state.answers);
+      if (losesEdits && !(await prompter.confirm(t`Discard your changes?`, false)))
+        state = { ...state, status: 'asking' };
     } catch (error) {
       // Without this, the corrected script would first be asked whether to resume.
       if (isRejectedFromPipe(prompter, error)) await options.saveDraft(options.draft);

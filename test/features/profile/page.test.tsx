@@ -74,6 +74,25 @@ test('the settings of a saved cluster lead to a plan that changes only what was 
   expect(services.saveDraft).not.toHaveBeenCalled();
 });
 
+test('the settings ask before they discard a change, and only then', async () => {
+  const screen = await openCluster({}, 'c');
+  await screen.shows('❯ Show the plan');
+  await screen.press(KEY.escape);
+  await screen.shows('c settings');
+  await screen.press('c');
+  await screen.shows('❯ Show the plan');
+  await answerQuestions(screen, { install: 'already installed' });
+  await screen.press(KEY.escape);
+  await screen.matchesSnapshot('y yes');
+  // A repeated Esc goes back to the settings.
+  await screen.press(KEY.escape);
+  await screen.shows('Show the plan');
+  await screen.press(KEY.escape);
+  await screen.shows('y yes');
+  await screen.press('y');
+  await screen.shows('c settings');
+});
+
 test('name, hosts and topology of a saved cluster are shown, but cannot be changed there', async () => {
   const screen = await openCluster({ rows: 50 }, 'c');
   await screen.shows('❯ Show the plan');

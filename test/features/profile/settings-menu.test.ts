@@ -27,8 +27,13 @@ it('keeps the changed settings after a declined plan, and saves them with the co
 
 it.each(['q', '<'])('saves nothing if the user leaves the settings with %s', async (key) => {
   const before = await readProfile();
-  await expectMenu(cluster, ['settings', flagsRow, 'snapshot-count=5000', '', 'n', key], 'Apply this plan?');
+  await expectMenu(cluster, ['settings', flagsRow, 'snapshot-count=5000', '', 'n', key, 'y'], 'Discard');
   expect(await readProfile()).toBe(before);
+});
+
+it('keeps the changes if the user does not want to discard them', async () => {
+  await expectMenu(cluster, ['settings', flagsRow, 'snapshot-count=5000', '<', 'n', '', 'y']);
+  expect(await readProfile()).toContain('snapshot-count: 5000');
 });
 
 it('returns to the settings if the hosts’ etcd lacks a flag', async () => {
