@@ -79,7 +79,8 @@ export function renderRunBody(view: RunView, end?: Rows): Rows {
   return [
     renderPhases(foldController(hosts), view),
     progress.outcome === undefined &&
-      (busyHosts.length > 0 || !view.isStopping) && [
+      // A run that stops before its first action may still wait for a host's lock or facts.
+      (busyHosts.length > 0 || !view.isStopping || progress.isUnchanged) && [
         BLANK,
         busyHosts.length === 0
           ? line('   ', dim(describeIdle(progress)))

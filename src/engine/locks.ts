@@ -61,7 +61,8 @@ async function takeLocks({ profile, transports, lockOwner: owner }: LockOptions,
   const hasEnded = (id: string) => endedRuns.has(id) || run?.hasEnded(id) === true;
   const request = { cluster: profile.name, owner, run: run?.id, hasEnded, staleAfterMs: STALE_MS };
   const locks: HeldLock[] = [];
-  const take = async ([, transport]: [string, Transport]) => {
+  const take = async ([name, transport]: [string, Transport]) => {
+    using _ = delayExit(t`the lock on ${name}`);
     locks.push(await takeLock(transport, request));
   };
   const sortedByName = [...transports].sort(([a], [b]) => (a < b ? -1 : 1));
@@ -77,7 +78,12 @@ async function takeLocks({ profile, transports, lockOwner: owner }: LockOptions,
 
 /** A lock that cannot be released, because its host is gone, becomes stale. */
 async function release(locks: readonly HeldLock[], run?: RunId): Promise<void> {
-  await Promise.allSettled(locks.map((lock) => lock.release()));
+  await Promise.allSettled(
+    locks.map(async (lock) => {
+      using _ = delayExit(t`the lock on ${lock.host}`);
+      await lock.release();
+    }),
+  );
   if (run) endedRuns.add(run.id);
 }
 

@@ -41,6 +41,17 @@ describe('the run screen', () => {
     expect(run.text()).not.toContain('x stop');
   });
 
+  test('names what a run that stops before its first action waits for', async () => {
+    const { calls, call } = holdCalls<Parameters<RunScreenProps['start']>, RunResult>();
+    const props = { prompts: new PromptQueue(), stop: new AbortController(), onDone: vi.fn() };
+    const screen = draw(<RunScreen title="homelab" start={call} {...props} />);
+    await settle();
+    calls[0]?.args[0]({ type: 'plan', plan: fakePlan() });
+    await screen.press('x');
+    await screen.shows('Stopping');
+    expect(screen.text()).toContain('locking');
+  });
+
   test.each([
     ['q', 'y', true],
     [KEY.escape, 'y', true],
