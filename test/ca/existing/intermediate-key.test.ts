@@ -103,7 +103,8 @@ it('says how to give an installed timer the passphrase that a rotation brings', 
   await cluster.expectRun(`${timer} --yes`, 0, [], { env: { PATH } });
   await writeFile(existing.keyFile, encryptKey(await readFile(existing.keyFile, 'utf8'), PARENT));
   const step = `${timer} --ca-passphrase-file`;
-  await cluster.expectRun('certs rotate-ca lab --all-phases --yes', 0, step, { env: { ...env, PATH } });
+  const printed = step.replaceAll(cluster.path, '~');
+  await cluster.expectRun('certs rotate-ca lab --all-phases --yes', 0, printed, { env: { ...env, PATH } });
   await writeFile(join(cluster.path, 'passphrase'), PARENT, { mode: 0o600 });
   await cluster.expectRun(`${step} passphrase --yes`, 0, [], { env: { PATH } });
 });

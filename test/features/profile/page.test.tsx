@@ -86,7 +86,7 @@ test('the settings ask before they discard a change, and only then', async () =>
   await screen.matchesSnapshot('y yes');
   // A repeated Esc goes back to the settings.
   await screen.press(KEY.escape);
-  await screen.shows('Show the plan');
+  await screen.shows('already installed');
   await screen.press(KEY.escape);
   await screen.shows('y yes');
   await screen.press('y');
