@@ -32,5 +32,8 @@ it.skipIf(version12 === undefined)('1.2.0 and the present build read each otherâ
   const { code, stdout } = await first.run(['plan', 'homelab', '--json'], { cli: version12 });
   expect({ code, stdout }).toMatchObject({ code: 1, stdout: expect.stringContaining('profile-outdated') });
   await succeed(first, 'profile pull homelab', version12);
-  await succeed(first, 'plan homelab', version12);
+  // 1.2.0 would write the unit and the backup script in its own way, but is not blocked.
+  expect(await first.run(['plan', 'homelab'], { cli: version12 })).toMatchObject({ code: 2 });
+  expect((await first.run(['profile', 'show', 'homelab'], { cli: version12 })).stdout).toContain('keep: 30');
+  await succeed(first, 'plan homelab');
 });
