@@ -49,7 +49,7 @@ export const PATH = /^(?:\.{0,2}|~|\$\{?\w+\}?)\/[\w.-]+\/[\w./ -]+$/;
 export const PAIR = /keyManager|KeyPair|load_cert_chain|^cert$/;
 /** Names of settings whose value is an ordinary word or number, so that only the name identifies it. */
 export const WORD_SETTING =
-  /\b(?:hosts?|hostname|port|scheme|protocol|server ?name|domain name|authority|sni|user|username|enabled?|ssl|tls|insecure|verify)$/;
+  /\b(?:hosts?|hostname|port|scheme|protocol|server ?name|domain name|authority|sni|target name override|user|username|enabled?|ssl|tls|insecure|verify)$/;
 export const SECRET = /pass(?:w|phrase|$)|pwd|token|secret(?:.?(?:access.?)?key)?$|api.?key/i;
 /**
  * Blank lines, comments and log lines. Those start with a date (`2024-01-31`, klog's `E0131 `, syslog's `Jan 31 12:`),
@@ -221,13 +221,31 @@ class LineScanner {
 const scanLine = (context: LineContext, row: string, offset: number): string[] =>
   new LineScanner(context, row, offset).blockNames;
 
+/** A whole value like `"${NAME:-default}"`. Groups: all before the default, the quotation mark, name, and default. */
+const WITH_DEFAULT = /(?<=[\s=])((["']?)\$\{(\w+):?[-=])([^\s{}"'$]+)\}\2(?!\S)/g;
+
+/** The variables that the text sets, other than to their own default. */
+const listAssigned = parseOnce(
+  ({ text }) => new Set(Array.from(text.matchAll(/\b(\w+)=(?!"?\$\{\1\b)/g), ([, name]) => name)),
+);
+
+/** Blanks all but the default of an unset variable, so that offsets stay. A file's variables are followed instead. */
+function exposeDefaults(source: Source, row: string): string {
+  if (source.isVerbatimFile) return row;
+  return row.replace(WITH_DEFAULT, (whole, before: string, _mark, name: string, value: string) =>
+    source.environment?.[name] || listAssigned(source).has(name)
+      ? whole
+      : (' '.repeat(before.length) + value).padEnd(whole.length),
+  );
+}
+
 /** All literals of a text. Blocks are recognized by their indentation, by braces within a line, and by `[headers]`. */
 export const listLiterals = parseOnce((source): Literal[] => {
   const literals: Literal[] = [];
   const blocks: { indent: number; names: string[] }[] = [];
   let header = '';
   for (const [index, offset] of source.lineStarts.entries()) {
-    const row = source.text.slice(offset, source.lineStarts[index + 1]);
+    const row = exposeDefaults(source, source.text.slice(offset, source.lineStarts[index + 1]));
     if (SKIPPED.test(row.slice(0, 200))) continue;
     // `[etcd]` or `[[inputs.etcd]]`, as in INI and TOML. It holds until the next one.
     header = /^\s{0,99}\[{1,2}([\w. "-]{1,99})\]+\s*$/.exec(row)?.[1] ?? header;

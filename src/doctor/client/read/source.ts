@@ -178,6 +178,8 @@ export interface Rules {
   usesFirstScheme?: boolean;
   needsScheme?: boolean;
   needsPort?: boolean;
+  /** It sends an IP address as the TLS server name, unless a setting gives another name. */
+  sendsIpAsName?: true;
   /** What else the program refuses in a file. */
   check?(source: Source, section: Section): Note[];
 }

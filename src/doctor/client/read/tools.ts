@@ -194,6 +194,7 @@ export const TOOLS: Client[] = [
     ),
     api: 'grpc',
     needsPort: true,
+    sendsIpAsName: true,
     usesTls: ({ scheme, hasTlsSettings }) => hasTlsSettings || scheme === 'https',
   },
   {

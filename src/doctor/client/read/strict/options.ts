@@ -4,6 +4,7 @@
  * Guard: the doctor's test uses only the options that it knows. With any other, the client is "not checked", never
  * "works".
  */
+import { isIP } from 'node:net';
 import { t } from '../../../../base/language.ts';
 import type { ReadSettings } from '../../types.ts';
 import type { ConnectionSettings } from '../edit.ts';
@@ -81,6 +82,16 @@ function checkToolOptions({ source }: ConnectionSettings, tool: ToolOptions, wor
 /** The highest versions that the test covers, as curl and Prometheus write them. */
 const COVERED_MAXIMUM = /^(?:1\.[23]|TLS1[23]|default)$/;
 
+/** A gap, not a fault: the file does not show which Node.js runs it. */
+function checkIpServerName({ rules, targets }: ConnectionSettings): Note[] {
+  const target = targets.find(
+    ({ endpoint: { url, expectedName = '' } }) => url.startsWith('https:') && isIP(expectedName),
+  );
+  if (!rules.sendsIpAsName || target === undefined) return [];
+  const fact = t`This client fails on Node.js 25 and later, which refuse an IP address as the TLS server name. Connect to a DNS name, or add grpcOptions: { 'grpc.ssl_target_name_override': 'NAME' } with a DNS name in the server certificate.`;
+  return [noteGap(target.address.value.start, fact)];
+}
+
 export function listUntestedOptions(connection: ConnectionSettings, { program, endpoints }: ReadSettings): Note[] {
   const { section, rules } = connection;
   if (endpoints.length === 0) return [];
@@ -93,6 +104,7 @@ export function listUntestedOptions(connection: ConnectionSettings, { program, e
   ];
   return [
     ...(tool ? checkToolOptions(connection, tool, section.words ?? []) : []),
+    ...checkIpServerName(connection),
     ...versions.map(({ start, name }) => noteGap(start, describeUntested(name))),
   ];
 }
