@@ -39,8 +39,8 @@ export interface GuideHost extends AppLinks {
   show(screen: ReactNode): void;
   /** Leaves the guide. */
   onClose(): void;
-  /** Starts over with the text that was pasted on a report. */
-  onPaste(text: string): void;
+  /** Explains a text that was pasted on a report. `back` returns to that report, whose repair may need an undo. */
+  onPaste(text: string, back: Back): void;
 }
 
 type Back = () => void;
@@ -128,7 +128,7 @@ const ACTION_KEYS: Partial<Record<GuideAction['id'], string>> = {
 };
 
 function showReport(host: GuideHost, step: ReportStep, back: Back, view: ReportView = {}): void {
-  const { show, onRecover, onPaste } = host;
+  const { show, onRecover } = host;
   const { report, previousReport, target } = step;
   const { message = step.isUnchanged ? UNCHANGED : undefined } = view;
   const onBack = step.isFinal ? host.onClose : back;
@@ -144,6 +144,7 @@ function showReport(host: GuideHost, step: ReportStep, back: Back, view: ReportV
     },
   }));
   const getAction = (wanted: GuideAction['id']) => actions.find(({ id }) => id === wanted)?.run;
+  const onPaste = (text: string) => host.onPaste(text, returnHere);
   const shown = { report, previousReport, message, onPaste, onBack };
   if (target === undefined) {
     const screen = <DoctorReportScreen {...shown} actions={actions} />;

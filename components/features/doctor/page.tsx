@@ -74,7 +74,7 @@ class DoctorScreens {
 
   #follow(step: GuideStep, back: Back, pasted?: DoctorReport): void {
     const onClose = this.#props.start.at === 'choose' ? this.#showMenu : this.#props.onBack;
-    const onPaste = (text: string) => this.#explain(text, onClose);
+    const onPaste = (text: string, toReport: Back) => this.#explain(text, toReport);
     const reminder = pasted && summarizePaste(pasted);
     const show = (screen: ReactNode) => this.#show(<Reminder value={reminder}>{screen}</Reminder>);
     showStep({ ...this.#props, show, onClose, onPaste }, step, back);

@@ -44,6 +44,17 @@ describe('the doctor’s start screen', () => {
     await screen.shows('What was pasted');
   });
 
+  test('returns to a report from the explanation of a text that was pasted on it', async () => {
+    const screen = show({ services: { diagnose: async () => ({ ...fakeReport(), title: 'The first report' }) } });
+    await screen.shows('homelab');
+    await screen.press(KEY.down, KEY.down, KEY.down, KEY.down, KEY.enter);
+    await screen.shows('The first report');
+    await screen.press(paste('Error: context deadline exceeded'));
+    await screen.shows('What was pasted');
+    await screen.press(KEY.escape);
+    await screen.shows('The first report');
+  });
+
   test('says which fields come from the environment until they are changed', async () => {
     const readEndpoints = () => ({ endpoints: '', cacert: '/etc/ca.pem', cert: '', key: '', ssh: '' });
     const screen = show({ services: { readEndpoints } });
