@@ -73,7 +73,7 @@ function dialsLoopbackOnlyPort({ target = '', remote = '' }: LogLine, lines: rea
 /** A command that starts an etcd container. The official images add no listen URL. */
 const RUNS_ETCD = /\b(?:docker|podman|nerdctl)\b.* (?:run|create)\b.*\betcd\b/;
 /** An option that publishes the client port (2379, formerly 4001) or all ports (-P). */
-const PUBLISHES = /(?:\s(?:-p|--publish)[= ]?|^-\s+)["']?(?:\S{1,80}:)?(?<port>2379|4001)\b|\s-P\s/;
+const PUBLISHES = /(?:\s(?:-p|--publish)[= ]?|^\s*-\s+)["']?(?:\S{1,80}:)?(?<port>2379|4001)\b|\s-P\s/;
 const COMPOSE_IMAGE = /^image:\s*\S*\betcd\b/;
 /**
  * Signs that the container is reachable after all: a listen URL beyond loopback, Bitnami's image (which sets one), or
@@ -106,14 +106,14 @@ const CONNECTION_ERROR =
 function findPublished(lines: readonly LogLine[]): readonly LogLine[] | undefined {
   const runCommand = findCommand(lines, /\b(?:docker|podman|nerdctl)\b.* (?:run|create)\b/);
   if (RUNS_ETCD.test(runCommand.text) && PUBLISHES.test(runCommand.text)) return runCommand.rows;
-  const rows = lines.filter(({ raw }) => COMPOSE_IMAGE.test(raw) || /^-\s+["']?(?:\d+:)?2379\b/.test(raw));
+  const rows = lines.filter(({ raw }) => COMPOSE_IMAGE.test(raw) || (raw.startsWith('- ') && PUBLISHES.test(raw)));
   return rows.some(({ raw }) => COMPOSE_IMAGE.test(raw)) && rows.length > 1 ? rows : undefined;
 }
 
 /** The client port inside the container. Old commands publish both, and then the current one counts. */
 function getPublishedPort(published: readonly LogLine[]): number {
-  const options = ` ${published.map(({ raw }) => raw).join(' ')}`.matchAll(new RegExp(PUBLISHES, 'g'));
-  const ports = [...options].map(({ groups }) => groups?.port);
+  const options = published.flatMap(({ raw }) => [...` ${raw} `.matchAll(new RegExp(PUBLISHES, 'g'))]);
+  const ports = options.map(({ groups }) => groups?.port);
   return ports.includes('4001') && !ports.includes('2379') ? 4001 : 2379;
 }
 
