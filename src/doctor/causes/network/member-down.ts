@@ -17,6 +17,7 @@ import { checkOtherMembers } from '../../checks/other-members.ts';
 import { checkPastedClients } from '../../checks/pasted-clients.ts';
 import { quoteLine } from '../../engine/patterns.ts';
 import type { DialEvidence, Evidence, LogLine, ManagerKind, MemberEvidence } from '../../evidence.ts';
+import type { Service } from '../../fix/service.ts';
 import { readInitialCluster } from '../../log/pasted-settings.ts';
 import { ifText } from '../../log/whole-text.ts';
 import { listFacts } from '../../printed/later.ts';
@@ -57,15 +58,16 @@ function adviseStart(
   { source, members, otherMembers = [] }: Evidence,
 ): Partial<Remedy> {
   if (source === 'profile' || !MANAGERS_WITH_START.includes(manager?.kind)) return {};
-  // If other members are down too, they may have to start together: a single start would block.
-  if (members.some((other) => other.name !== name && other.notRunning !== undefined)) return {};
-  if (otherMembers.some(({ state }) => state === 'down' || state === 'unreachable')) return {};
   // The service of K3s, RKE2 or k0s may be active while its etcd is not.
   const mayBeActive = manager?.rancher !== undefined || manager?.kind === 'k0s';
-  return {
-    instructions: t`Start it on ${name}. If it stops again, run the doctor again.`,
-    commands: [({ start, restart }) => (mayBeActive ? restart : start)],
-  };
+  const getStart = ({ start, restart }: Service) => (mayBeActive ? restart : start);
+  const isAlone =
+    members.every((other) => other.name === name || other.notRunning === undefined) &&
+    otherMembers.every(({ state }) => state !== 'down' && state !== 'unreachable');
+  if (isAlone)
+    return { instructions: t`Start it on ${name}. If it stops again, run the doctor again.`, commands: [getStart] };
+  // systemctl would wait for a quorum, which may need the start of the next member.
+  return { instructions: '…', commands: [(service) => getStart(service).replace(/systemctl \w+/, '$& --no-block')] };
 }
 
 /** Stopped according to its service manager, or all of its ports are closed. */
