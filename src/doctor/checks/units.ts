@@ -21,10 +21,13 @@ export const correctLines = (lines: string): Pick<Observation, 'instructions' | 
 });
 
 /** Whether a member of a larger cluster has only etcd's default URLs, which shows that its settings do not reach it. */
-export const isWithoutSettings = ({ settings }: MemberEvidence, { members }: Evidence): boolean => {
-  const urls = settings.filter(({ flag }) => /-(?:client|peer)-urls$/.test(flag));
-  return members.length > 1 && urls.length > 0 && urls.every(({ kind }) => kind === 'default');
-};
+export const isWithoutSettings = (member: MemberEvidence, { members }: Evidence): boolean =>
+  members.length > 1 && hasDefaults(member, /-(?:client|peer)-urls$/);
+
+export function hasDefaults({ settings }: MemberEvidence, flags: RegExp): boolean {
+  const selected = settings.filter(({ flag }) => flags.test(flag));
+  return selected.length > 0 && selected.every(({ kind }) => kind === 'default');
+}
 
 /** Without settings, etcd tries to create its default data directory. */
 export const WITHOUT_DATA_DIR = /mkdir default\.etcd: read-only file system/;

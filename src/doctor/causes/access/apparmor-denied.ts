@@ -10,7 +10,7 @@ import { t } from '../../../base/language.ts';
 import type { Directive } from '../../../hosts/discovery/types.ts';
 import { anyOf } from '../../any-of.ts';
 import { forEachMember } from '../../checks/helpers.ts';
-import { correctLines, formatDirective, isWithoutSettings } from '../../checks/units.ts';
+import { correctLines, formatDirective, hasDefaults, isWithoutSettings } from '../../checks/units.ts';
 import { quoteLine } from '../../engine/patterns.ts';
 import type { MemberEvidence } from '../../evidence.ts';
 import { type Cause, DOWNTIME_EFFECTS, type Observation } from '../types.ts';
@@ -91,9 +91,10 @@ function findPathRule(path: string, directives: readonly Directive[]): PathRule 
 const detectSystemdPathRules = forEachMember((member, evidence) => {
   const { name, process, directives = [], needsReload, dataDir, files } = member;
   const filesToRead = Object.values(files).flatMap(({ path, exists }) => (exists && path.startsWith('/') ? path : []));
+  // A member whose settings do not reach it has only etcd's default data directory, which is not the intended one.
+  const lacksSettings = isWithoutSettings(member, evidence) || hasDefaults(member, /^data-dir$|-urls$/);
   const paths = [
-    // A member whose settings do not reach it has only etcd's default data directory, which is not the intended one.
-    ...(dataDir === undefined || isWithoutSettings(member, evidence) ? [] : [{ path: dataDir.path, access: 'write' }]),
+    ...(dataDir === undefined || lacksSettings ? [] : [{ path: dataDir.path, access: 'write' }]),
     ...uniq(filesToRead).map((path) => ({ path, access: 'read' })),
   ];
   return paths.flatMap(({ path, access }) => {
