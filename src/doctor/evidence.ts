@@ -331,8 +331,8 @@ export interface LogLine {
   count: number;
   /** Last occurrence in epoch milliseconds, if tracked. */
   lastAt?: number;
-  /** The row of the last occurrence, in a log of any length. Only the rows of one log can be compared. */
-  lastRow?: number;
+  /** The rows of its last occurrences, in a log of any length. Only the rows of one log can be compared. */
+  rows?: number[];
   /** The line is the output of a service, container or program, as the command above it in the paste shows. */
   isServiceOutput?: true;
   /** The row, counted from 1, where the line last occurs. Set only for a short paste. */

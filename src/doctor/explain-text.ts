@@ -93,7 +93,7 @@ function diagnoseLines(collector: LogCollector, { now = 0 }: LogOrigin): { evide
   const paste = collector.getPaste();
   const outputs = splitOutputs(paste);
   const printed = readPrinted(outputs);
-  const { actualLines, userContext } = classifyLines(lines, collector, { paste, outputs });
+  const { actualLines, userContext } = classifyLines(lines, { paste, outputs });
   const members = addListedMembers(addAddresses(readPastedMembers(paste, manager), printed), printed);
   const program = recognizeClient(actualLines);
   const config = readPastedConfig(paste);
@@ -114,7 +114,7 @@ function diagnoseLines(collector: LogCollector, { now = 0 }: LogOrigin): { evide
       collector.hasCutLines && t`only the first ${MAX_COUNT.logLineCharacters} characters of a line were checked`,
     ].flatMap((what) => (what ? { what } : [])),
   };
-  const currentEvidence = { ...evidence, lines: [...dropRecovered(actualLines, collector.getRows)] };
+  const currentEvidence = { ...evidence, lines: [...dropRecovered(actualLines)] };
   const diagnosis = diagnose(currentEvidence, CATALOGUE);
   // "The settings fit" is not worth reporting next to a fault.
   const harmless = diagnosis.harmless.filter(({ id }) => id !== 'settings-fit' || diagnosis.findings.length === 0);
@@ -129,7 +129,6 @@ function diagnoseLines(collector: LogCollector, { now = 0 }: LogOrigin): { evide
  */
 function classifyLines(
   lines: readonly LogLine[],
-  collector: LogCollector,
   { paste, outputs }: { paste: ReturnType<LogCollector['getPaste']>; outputs: ReturnType<typeof splitOutputs> },
 ) {
   const isExpected = findExpected(paste);
@@ -143,7 +142,7 @@ function classifyLines(
   const expectedLines = new Set<LogLine>();
   // `paste` is empty for a text that was too long to keep. Rows count from 1, the arrays above from 0.
   for (const line of paste.length === 0 ? [] : lines) {
-    const row = collector.getRows(line).at(-1);
+    const row = line.rows?.at(-1);
     if (row === undefined) continue;
     if (isExpected[row - 1] === true && isWrittenByUser[row - 1] === true) expectedLines.add(line);
     line.row = row;

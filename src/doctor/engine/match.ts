@@ -36,7 +36,7 @@ export function matchCauses(evidence: Evidence, causes: readonly Cause[]): Cause
   const { current, ...rest } = dropContradicted(allMatches, causes, evidence);
   return {
     ...rest,
-    current: decideCertainties(dropLastResorts(current, causes), causes),
+    current: decideCertainties(dropLastResorts(current, causes), causes, evidence.lines),
     checked: checkMatches,
     openLines,
   };

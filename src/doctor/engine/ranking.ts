@@ -57,8 +57,17 @@ const isRival = ({ id }: RuleMatch, other: RuleMatch, causes: readonly Cause[]):
   !leadsDirectlyTo(causes, id, other.id) &&
   !leadsDirectlyTo(causes, other.id, id);
 
-/** A match stays proved only if no rival cause explains the same line. */
-export const decideCertainties = (ruleMatches: readonly RuleMatch[], causes: readonly Cause[]): RuleMatch[] => {
+const hasFatalLine = ({ lines = [] }: RuleMatch): boolean => lines.some(isFatalLine);
+
+const mayBeOver = (match: RuleMatch, log: readonly LogLine[]): boolean =>
+  hasFatalLine(match) && (match.lines ?? []).every((line) => !isFatalLine(line) || mayBePastCrash(line, log));
+
+/** A match stays proved only if no rival cause explains the same line, and it is no crash that may be over. */
+export const decideCertainties = (
+  ruleMatches: readonly RuleMatch[],
+  causes: readonly Cause[],
+  log: readonly LogLine[],
+): RuleMatch[] => {
   const byLine = new Map<unknown, RuleMatch[]>();
   for (const each of ruleMatches)
     for (const line of each.lines ?? []) byLine.set(line, [...(byLine.get(line) ?? []), each]);
@@ -67,11 +76,9 @@ export const decideCertainties = (ruleMatches: readonly RuleMatch[], causes: rea
     const hasRival = (suspect.lines ?? []).some((line) =>
       byLine.get(line)?.some((other) => isRival(suspect, other, causes)),
     );
-    return hasRival ? { ...suspect, certainty: 'likely' } : suspect;
+    return hasRival || mayBeOver(suspect, log) ? { ...suspect, certainty: 'likely' } : suspect;
   });
 };
-
-const hasFatalLine = ({ lines = [] }: RuleMatch): boolean => lines.some(isFatalLine);
 
 /**
  * Reasons for stopping come first, then decisive messages. The catalog's order breaks ties.
@@ -83,17 +90,15 @@ export function sortCauses(
   fatal: ReadonlySet<string>,
   log: readonly LogLine[],
 ): Cause[] {
-  // A fatal line outranks other lines, unless the member may have recovered from it.
-  const hasStoppedMember = ({ lines = [] }: RuleMatch): boolean =>
-    lines.some((line) => isFatalLine(line) && !mayBePastCrash(line, log));
   const byId = groupBy(matches, ({ id }) => id);
   const weighMatch = (match: RuleMatch): number => {
-    if (hasStoppedMember(match)) return 2;
+    if (hasFatalLine(match)) return mayBeOver(match, log) ? -1 : 2;
     return match.isDecisive ? 1 : 0;
   };
   // Heaviest first. 3: a stopped member's reason for exiting. 2: a fatal line. 1: a decisive message. 0: the rest.
+  // -1: a crash that may be over.
   const getWeight = ({ id }: Cause): number =>
-    fatal.has(id) ? 3 : Math.max(0, ...(byId.get(id) ?? []).map(weighMatch));
+    fatal.has(id) ? 3 : Math.max(...(byId.get(id)?.map(weighMatch) ?? [0]));
   return causes.toSorted((a, b) => getWeight(b) - getWeight(a));
 }
 

@@ -46,7 +46,6 @@ export class LogCollector {
   readonly #latestRowByShape = new Map<string, string>();
   readonly #linesByKind = new Map<string, LogLine[]>();
   readonly #origin: LogOrigin;
-  readonly #occurrences = new Map<LogLine, number[]>();
   #rowNumber = 0;
   #unfinishedRow = '';
   #skipped = 0;
@@ -106,8 +105,7 @@ export class LogCollector {
     if (line === undefined) return;
     if (similarLines === undefined) this.#linesByKind.set(kind, [line]);
     else similarLines.push(line);
-    this.#occurrences.set(line, [this.#rowNumber]);
-    line.lastRow = this.#rowNumber;
+    line.rows = [this.#rowNumber];
     this.#keptCharacters += line.raw.length + shape.length;
     this.#linesByShape.set(shape, line);
   }
@@ -123,16 +121,12 @@ export class LogCollector {
 
   #repeat(line: LogLine): void {
     line.count++;
-    line.lastRow = this.#rowNumber;
-    const rows = this.#occurrences.get(line);
+    const { rows } = line;
     if (rows !== undefined && rows.push(this.#rowNumber) > MAX_OCCURRENCES) rows.shift();
   }
 
   /** The rows of the text; none if it was too long to count as a paste. */
   getPaste = (): readonly string[] => (this.#pasteRows ?? []).map(({ text }) => text);
-
-  /** The rows in which a line occurs, at most its last ones. */
-  getRows = (line: LogLine): readonly number[] => this.#occurrences.get(line) ?? [];
 
   /** Returns the lines in order of first occurrence, plus the rejoined broken lines of a short paste. */
   end(): { lines: LogLine[]; skipped: number } {
@@ -151,9 +145,7 @@ export class LogCollector {
       this.#pasteRows = rejoined.map((text) => ({ text, width: text.length }));
       const rejoinedCollector = new LogCollector(this.#origin);
       rejoinedCollector.push(rejoined.join('\n'));
-      const result = rejoinedCollector.end();
-      for (const line of result.lines) this.#occurrences.set(line, [...rejoinedCollector.getRows(line)]);
-      return result;
+      return rejoinedCollector.end();
     }
     // Otherwise, rows that may belong together are added as further lines, and their parts are kept.
     const lines = [...this.#linesByShape.values()];
@@ -181,7 +173,7 @@ export class LogCollector {
       for (let text: string | undefined = line.raw; text !== undefined; text = prefixes.get(text))
         first = Math.min(first, positions.get(text) ?? first);
       const head = lines[first];
-      if (head !== undefined) this.#occurrences.set(line, [...this.getRows(head)]);
+      if (head !== undefined) line.rows = [...(head.rows ?? [])];
     }
   }
 }

@@ -69,27 +69,37 @@ const ROWS_BEFORE_STOP = 20;
 const MAX_LATE_PROBES = 4;
 
 /**
- * Whether this line is a crash of Go's runtime that may be over, because the member served after its last occurrence or
- * the order of the rows is unknown. A restart often cures such a crash, as when memory ran out. etcd's own fatal
- * messages and panics do not count here: they usually return at each start, and the line that shows a member serving
- * may come from another member's log in the same paste.
+ * Whether this line is a crash that may be over, because the member served after its last occurrence or the order of
+ * the rows is unknown. A start proves nothing if the crash has come back after one. A panic usually returns at each
+ * start, so it needs a host's name: the line that shows a member serving may come from another log in the same paste.
  */
-export function mayBePastCrash({ host, message, lastRow = 0 }: LogLine, lines: readonly LogLine[]): boolean {
-  if (!message.startsWith('fatal error: ')) return false;
-  const hasServedSince = listServing(lines).some((each) => each.host === host && (each.lastRow ?? 0) > lastRow);
-  return hasServedSince || hasUnknownOrder(lines);
+export function mayBePastCrash({ host, message, rows = [] }: LogLine, lines: readonly LogLine[]): boolean {
+  const isOfRuntime = message.startsWith('fatal error: ');
+  if (!isOfRuntime && (host === undefined || !message.startsWith('panic: '))) return false;
+  const [first = 0, last = 0] = [rows[0], rows.at(-1)];
+  const serving = listServingRows(lines).get(host) ?? [];
+  if (serving.some((row) => first < row && row < last)) return false;
+  if (isNewestFirst(lines)) return serving.some((row) => row < first);
+  return serving.some((row) => row > last) || (isOfRuntime && hasUnknownOrder(lines));
 }
 
 const hasUnknownOrder = memoizeByLog(isOutOfOrder);
-const listServing = memoizeByLog((lines) => lines.filter(({ message }) => SERVING.test(message)));
+const listServingRows = memoizeByLog((lines) => {
+  const serving = lines.filter(({ message }) => SERVING.test(message));
+  const byHost = [...groupBy(serving, ({ host }) => host)];
+  return new Map(byHost.map(([host, each]) => [host, each.flatMap(({ rows = [] }) => rows)]));
+});
+/** The times of systemd's lines and of crashes are the journal's, in another zone than etcd's. */
+const isNewestFirst = memoizeByLog((lines) => {
+  const times = lines.flatMap(({ at, program, message }) =>
+    at === undefined || program === 'systemd' || /^(?:panic|fatal error): /.test(message) ? [] : at,
+  );
+  return times[0] !== times.at(-1) && times.every((at, index) => at <= (times[index - 1] ?? at));
+});
 
-/** @param getRows returns the numbers of the rows in which a line occurs, in order */
-export function dropRecovered(
-  lines: readonly LogLine[],
-  getRows: (line: LogLine) => readonly number[],
-): readonly LogLine[] {
+export function dropRecovered(lines: readonly LogLine[]): readonly LogLine[] {
   const logs = groupBy(lines, ({ host }) => host);
-  const recoveredLines = new Set([...logs.values()].flatMap((log) => listRecovered(log, getRows)));
+  const recoveredLines = new Set([...logs.values()].flatMap((log) => listRecovered(log)));
   return recoveredLines.size === 0 ? lines : lines.filter((line) => !recoveredLines.has(line));
 }
 
@@ -106,7 +116,7 @@ function isOutOfOrder(lines: readonly LogLine[]): boolean {
   return times.some((at, index) => at < (times[index - 1] ?? at));
 }
 
-type GetRows = (line: LogLine) => readonly number[];
+const getRows = ({ rows = [] }: LogLine): readonly number[] => rows;
 
 /** Where the events of one member's log are, as sorted row numbers. */
 interface Timeline {
@@ -124,7 +134,7 @@ interface Timeline {
   inactivity: Map<string | undefined, number[]>;
 }
 
-function buildTimeline(lines: readonly LogLine[], getRows: GetRows): Timeline {
+function buildTimeline(lines: readonly LogLine[]): Timeline {
   const findLines = (pattern: RegExp): LogLine[] => lines.filter(({ message }) => pattern.test(message));
   const toRows = (events: readonly LogLine[]): number[] => events.flatMap(getRows).sort((a, b) => a - b);
   const findRows = (pattern: RegExp): number[] => toRows(findLines(pattern));
@@ -180,9 +190,9 @@ function hasEnded(line: LogLine, rows: readonly number[], timeline: Timeline): b
 }
 
 /** Lists the resolved errors in one member's log. */
-function listRecovered(lines: readonly LogLine[], getRows: GetRows): LogLine[] {
+function listRecovered(lines: readonly LogLine[]): LogLine[] {
   if (isOutOfOrder(lines)) return [];
-  const timeline = buildTimeline(lines, getRows);
+  const timeline = buildTimeline(lines);
   const lastServingRow = timeline.serving.at(-1) ?? -1;
   return lines.filter((line) => {
     const rows = getRows(line);

@@ -87,9 +87,25 @@ it('puts a crash first if only another host served after it', () => {
 });
 
 it('puts a later fault before an ended crash in a log that has the newest line first', () => {
-  const starts = serves('03:05:00').replace('ready to serve client requests', 'starting an etcd server');
-  const text = [EXPIRED, serves('03:05:09'), starts, OUT_OF_MEMORY].join('\n');
+  const text = [EXPIRED, serves('03:05:09'), STARTS, OUT_OF_MEMORY].join('\n');
   expect(explain(text)).toEqual(['certificate-expired', 'out-of-memory']);
+});
+
+const STARTS = serves('03:05:00').replace('ready to serve client requests', 'starting an etcd server');
+const PANIC =
+  'Jan 01 03:00:00 pi1 etcd[5]: panic: freepages: failed to get all reachable pages (page 5: multiple references)';
+
+it.each([
+  ['out-of-memory', [OUT_OF_MEMORY, serves('03:00:09'), OUT_OF_MEMORY, STARTS, serves('03:05:09'), EXPIRED]],
+  ['out-of-memory', [STARTS, serves('03:05:09'), EXPIRED, OUT_OF_MEMORY.replace('Jan 01', 'Jan 05')]],
+  ['certificate-expired', [PANIC, PANIC, STARTS, serves('03:05:09'), EXPIRED]],
+  ['database-damaged', [STARTS, serves('03:05:09'), EXPIRED, PANIC.replace('Jan 01', 'Jan 05')]],
+])('puts %s first whichever way the log is sorted (%#)', (id, rows) => {
+  for (const sorted of [rows, rows.toReversed()]) {
+    const ids = explain(sorted.join('\n'));
+    expect(ids.length).toBeGreaterThan(1);
+    expect(ids[0]).toBe(id);
+  }
 });
 
 it('puts a member’s panic first although another member in the same paste serves', () => {
@@ -100,6 +116,18 @@ it('puts a member’s panic first although another member in the same paste serv
   const otherLog = [serves('03:00:09'), EXPIRED].map((line) => line.slice(line.indexOf('{')));
   const ids = explain(['$ docker logs etcd1', ...panics, '$ docker logs etcd2', ...otherLog].join('\n'));
   expect(ids).toEqual(['database-damaged', 'certificate-expired']);
+});
+
+it.each([
+  ['4001', ['"4001:4001"']],
+  ['4001', ['127.0.0.1:2379:4001']],
+  ['2379', ['4001:4001', '2379:2379']],
+  ['2379', ['4001:2379']],
+])('advises listening on %s in a Compose service with the ports %j', (port, ports) => {
+  const service = `services:\n  etcd:\n    image: quay.io/coreos/etcd\n    ports:\n${ports.map((each) => `      - ${each}\n`).join('')}`;
+  const [finding] = explainText(`${service}curl: (56) Recv failure: Connection reset by peer`).diagnosis.findings;
+  expect(finding?.id).toBe('listens-elsewhere');
+  expect(finding?.fix.words.join(' ')).toContain(`0.0.0.0:${port}`);
 });
 
 it.each([
@@ -133,7 +161,7 @@ it.each([
 );
 
 it.each([true, false])(
-  'advises no single start if another member is down too; with its login: %s',
+  'advises a start that does not wait if another member is down too; with its login: %s',
   async (hasLogin) => {
     const inspection = await inspect(({ evidence, pi2, pi3 }) => {
       down(evidence, pi2);
@@ -142,6 +170,7 @@ it.each([true, false])(
     });
     expect(inspection.diagnosis.findings[0]?.id).toBe('member-down');
     expect(printAnswer(inspection)).not.toContain('sudo systemctl start etcd');
+    expect(printAnswer(inspection)).toContain('sudo systemctl start --no-block etcd');
   },
 );
 
@@ -155,4 +184,24 @@ it.each([
   });
   const finding = diagnosis.findings.find(({ id }) => id === 'member-down') ?? expect.fail();
   expect(finding.fix.commands.some((each) => each.includes('systemctl start etcd'))).toBe(isAdvised);
+});
+
+it.each([
+  ['default', 'service-environment'],
+  ['flag', 'apparmor-denied'],
+] as const)('with one login, no settings file and a data directory from a %s, blames %s', async (kind, id) => {
+  const evidence = await broken(({ evidence, pi2 }) => {
+    down(evidence, pi2);
+    pi2.notRunning = { manager: 'systemd', said: 'activating (auto-restart) resources' };
+    pi2.directives = Object.entries({ ProtectSystem: 'strict', EnvironmentFile: '/etc/etcd/etcd.conf' }).map(
+      ([key, value]) => ({ key, value, from: '/etc/systemd/system/etcd.service:9' }),
+    );
+    pi2.settings = [];
+    set(pi2, 'listen-peer-urls', 'http://localhost:2380', { kind: 'default' });
+    set(pi2, 'data-dir', '/default.etcd', { kind });
+    pi2.dataDir = { path: '/default.etcd', exists: false, hasWal: false };
+    evidence.members = [pi2];
+    evidence.dials = evidence.dials.filter(({ to }) => to === 'pi2');
+  });
+  expect(diagnose(evidence, CATALOGUE).findings[0]?.id).toBe(id);
 });

@@ -102,7 +102,7 @@ describe('the rows of a paste', () => {
     const collector = new LogCollector();
     collector.push(text);
     const { lines, skipped } = collector.end();
-    return { paste: collector.getPaste(), rows: lines.map((line) => [line.raw, ...collector.getRows(line)]), skipped };
+    return { paste: collector.getPaste(), rows: lines.map((line) => [line.raw, ...(line.rows ?? [])]), skipped };
   }
 
   it('are those that were joined', () => {

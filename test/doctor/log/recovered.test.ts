@@ -161,7 +161,8 @@ describe('dropRecovered', () => {
         ...(typeof each === 'string' ? { message: each } : each),
       }),
     );
-    const kept = dropRecovered(lines, (each) => [lines.indexOf(each)]);
+    for (const [index, each] of lines.entries()) each.rows = [index];
+    const kept = dropRecovered(lines);
     expect(lines.flatMap((each, index) => (kept.includes(each) ? [] : index))).toEqual(dropped);
   });
 });

@@ -25,7 +25,7 @@ const CONFIGURATION = /^\w+ switched to configuration (voters=.{1,400})/;
 /** A rejected change alone is harmless: one that the cluster once refused is refused again at every start. */
 function compareVoters(log: readonly LogLine[], isRunning: boolean): Observation | undefined {
   // Equal lines are merged into the first one, and every start repeats most of these.
-  const lines = log.toSorted((one, other) => (one.lastRow ?? 0) - (other.lastRow ?? 0));
+  const lines = log.toSorted((one, other) => (one.rows?.at(-1) ?? 0) - (other.rows?.at(-1) ?? 0));
   const isStart = ({ message }: LogLine) => message.startsWith('newRaft ');
   const start = lines.findLastIndex(isStart);
   const previousStart = lines.slice(0, start).findLastIndex(isStart);
