@@ -1,5 +1,6 @@
 /** Changes that meet other changes, and clusters that version 1.0.0 left halfway. The way out is what the screen prints. */
 import { afterEach, describe, expect, it } from 'vitest';
+import type { Plan } from '../../src/plan/types.ts';
 import { expectAllWell } from './all-well.ts';
 import { USERS } from './image.ts';
 import { runUntil } from './interruption.ts';
@@ -20,7 +21,7 @@ afterEach(() => lab?.stop());
 async function run(args: readonly string[] = [], code = 0, cli?: string): Promise<string[][]> {
   const result = await lab.run(args[0] === 'plan' ? args : [...args, '--yes'], { env, cli });
   expect(result.code, `${args.join(' ')}\n${result.stdout}${result.stderr}`).toBe(code);
-  return listPrinted(result.stdout);
+  return listPrinted(result.stdout + result.stderr);
 }
 
 async function build(options: LabOptions = { etcd: '3.6' }, cli?: string, profile = {}): Promise<void> {
@@ -36,8 +37,15 @@ async function build(options: LabOptions = { etcd: '3.6' }, cli?: string, profil
 }
 
 async function resume(): Promise<void> {
-  const { stdout } = await lab.run(['plan', 'homelab'], { env });
-  await run(listPrinted(stdout)[0]);
+  const { stdout, stderr } = await lab.run(['plan', 'homelab'], { env });
+  await run(listPrinted(stdout + stderr)[0]);
+}
+
+/** They are all that is left to do, and only a replay gives them to existing members. */
+async function addDefaultBackups(): Promise<void> {
+  const plan: Plan = JSON.parse((await lab.run(['plan', 'homelab', '--json'], { env })).stdout);
+  expect(new Set(plan.actions.map(({ kind }) => kind))).toEqual(new Set(['host-snapshots']));
+  await run(['replay', 'homelab']);
 }
 
 async function killAt(event: number, args: readonly string[]): Promise<void> {
@@ -58,6 +66,7 @@ describe.skipIf(released === undefined)('left by version 1.0.0', { timeout: 400_
     for (const host of lab.hosts) await plugCable(lab, host);
     await run(formatMove(lab.hosts), 4, released);
     await resume();
+    await addDefaultBackups();
     await expectWhole();
   });
 
@@ -67,6 +76,7 @@ describe.skipIf(released === undefined)('left by version 1.0.0', { timeout: 400_
     await loseData(lab.host(2));
     await run(REPLACE, 4, released);
     await resume();
+    await addDefaultBackups();
     await expectWhole();
   });
 });
@@ -92,7 +102,8 @@ describe('a way out', { timeout: 400_000 }, () => {
     await killAt(14, formatMove(lab.hosts));
     await loseData(lab.host(2));
     const [replace] = await run(formatMove(lab.hosts), 1);
-    await run(replace);
+    // The other members get the revocation list with the rest of the move.
+    await run(replace, 4);
     await resume();
     await expectWhole();
   });
