@@ -147,6 +147,8 @@ describe('home screen', () => {
     await screen.press('c');
     await screen.shows(/Nothing to do.*continue/s);
     await screen.press('Enter');
+    await screen.shows(/homelab +● healthy.*❯ Troubleshoot/s);
+    await screen.press('Escape');
     await screen.shows(/❯ homelab +● healthy/);
     expect(await readFile(file, 'utf8')).toBe(before);
     await screen.press('q');
