@@ -331,7 +331,7 @@ export interface LogLine {
   count: number;
   /** Last occurrence in epoch milliseconds, if tracked. */
   lastAt?: number;
-  /** The rows of its last occurrences, in a log of any length. Only the rows of one log can be compared. */
+  /** The rows of its first and its last occurrences, in a log of any length. Only the rows of one log can be compared. */
   rows?: number[];
   /** The line is the output of a service, container or program, as the command above it in the paste shows. */
   isServiceOutput?: true;

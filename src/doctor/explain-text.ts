@@ -20,6 +20,7 @@ import { detectManager } from './log/manager.ts';
 import { readPastedMembers } from './log/pasted-settings.ts';
 import { dropRecovered } from './log/recovered.ts';
 import { findSettings } from './log/settings-block.ts';
+import { numberRowsByTime } from './log/sort-order.ts';
 import { readClientFiles } from './log/typed-command.ts';
 import { fitToConfig, readPastedConfig, toEvidence } from './printed/client-config.ts';
 import { addAddresses, addListedMembers, listFailedEndpoints } from './printed/members.ts';
@@ -114,7 +115,7 @@ function diagnoseLines(collector: LogCollector, { now = 0 }: LogOrigin): { evide
       collector.hasCutLines && t`only the first ${MAX_COUNT.logLineCharacters} characters of a line were checked`,
     ].flatMap((what) => (what ? { what } : [])),
   };
-  const currentEvidence = { ...evidence, lines: [...dropRecovered(actualLines)] };
+  const currentEvidence = { ...evidence, lines: [...dropRecovered(numberRowsByTime(actualLines))] };
   const diagnosis = diagnose(currentEvidence, CATALOGUE);
   // "The settings fit" is not worth reporting next to a fault.
   const harmless = diagnosis.harmless.filter(({ id }) => id !== 'settings-fit' || diagnosis.findings.length === 0);

@@ -12,7 +12,7 @@ import { isStart, joinBrokenRows, MIN_WIDTH, type Row, rejoinRows } from './rejo
 const MAX_TEXT = 8_000_000;
 /** The most lines that are kept of those that differ only in words with digits. Further ones are only counted. */
 const MAX_OF_A_KIND = 100;
-/** For each line, the row numbers of this many last occurrences are kept. */
+/** For each line, this many row numbers are kept: the last ones, and the first, which is the latest in a log that has the newest line first. */
 const MAX_OCCURRENCES = 32;
 /** Up to this length, rows that a terminal or a web form has broken are joined again. */
 const MAX_BROKEN_ROWS = 400;
@@ -122,7 +122,7 @@ export class LogCollector {
   #repeat(line: LogLine): void {
     line.count++;
     const { rows } = line;
-    if (rows !== undefined && rows.push(this.#rowNumber) > MAX_OCCURRENCES) rows.shift();
+    if (rows !== undefined && rows.push(this.#rowNumber) > MAX_OCCURRENCES) rows.splice(1, 1);
   }
 
   /** The rows of the text; none if it was too long to count as a paste. */

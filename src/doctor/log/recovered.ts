@@ -8,6 +8,7 @@ import { groupBy } from '../../base/group.ts';
 import { anyOf } from '../any-of.ts';
 import type { LogLine } from '../evidence.ts';
 import { ORDERLY_END } from './manager.ts';
+import { isNewestFirst } from './sort-order.ts';
 import { memoizeByLog } from './whole-text.ts';
 
 /** Transient errors. */
@@ -79,7 +80,6 @@ export function mayBePastCrash({ host, message, rows = [] }: LogLine, lines: rea
   const [first = 0, last = 0] = [rows[0], rows.at(-1)];
   const serving = listServingRows(lines).get(host) ?? [];
   if (serving.some((row) => first < row && row < last)) return false;
-  if (isNewestFirst(lines)) return serving.some((row) => row < first);
   return serving.some((row) => row > last) || (isOfRuntime && hasUnknownOrder(lines));
 }
 
@@ -89,13 +89,6 @@ const listServingRows = memoizeByLog((lines) => {
   const byHost = [...groupBy(serving, ({ host }) => host)];
   return new Map(byHost.map(([host, each]) => [host, each.flatMap(({ rows = [] }) => rows)]));
 });
-/** The times of systemd's lines and of crashes are the journal's, in another zone than etcd's. */
-const isNewestFirst = memoizeByLog((lines) => {
-  const times = lines.flatMap(({ at, program, message }) =>
-    at === undefined || program === 'systemd' || /^(?:panic|fatal error): /.test(message) ? [] : at,
-  );
-  return times[0] !== times.at(-1) && times.every((at, index) => at <= (times[index - 1] ?? at));
-});
 
 export function dropRecovered(lines: readonly LogLine[]): readonly LogLine[] {
   const logs = groupBy(lines, ({ host }) => host);
@@ -104,10 +97,11 @@ export function dropRecovered(lines: readonly LogLine[]): readonly LogLine[] {
 }
 
 /**
- * Row order is not time order in a newest-first export, or where the logs of several members are concatenated.
+ * Row order is not time order where the logs of several members are concatenated.
  * systemd's times use another zone than etcd's.
  */
 function isOutOfOrder(lines: readonly LogLine[]): boolean {
+  if (isNewestFirst(lines)) return false;
   const times = lines.flatMap(({ message, level, program, at }) =>
     at !== undefined && program !== 'systemd' && (level === 'fatal' || STARTED.test(message) || SERVING.test(message))
       ? at
@@ -124,6 +118,7 @@ interface Timeline {
   stopRequests: number[];
   completedStops: number[];
   serving: number[];
+  crashes: number[];
   /** Rows that show a leader: the member serves, or an election has ended and leaders are not lost all the time. */
   withLeader: number[];
   /** Rows in which a connection was established. This map and the next two are keyed by the peer's ID. */
@@ -149,6 +144,7 @@ function buildTimeline(lines: readonly LogLine[]): Timeline {
     stopRequests: findRows(STOPPING),
     completedStops: findRows(ORDERLY_END),
     serving,
+    crashes: toRows(lines.filter(({ level }) => level === 'fatal')),
     withLeader: [...serving, ...elections].sort((a, b) => a - b),
     connections: toRowsByPeer(findLines(CONNECTED)),
     losses: toRowsByPeer(lines.filter(isConnectionLoss)),
@@ -166,6 +162,13 @@ function isPartOfStop(
   if (request === undefined || (completedStops.at(-1) ?? 0) < row) return false;
   const hasStartedSince = [...starts, ...serving].some((each) => each > request && each < row);
   return !hasStartedSince;
+}
+
+/** Whether a row belongs to a run that crashed, after which the member has served. */
+function isPartOfPastCrash({ starts, serving, crashes }: Timeline, row: number): boolean {
+  const crash = crashes.find((each) => each > row);
+  if (crash === undefined || crash > (serving.at(-1) ?? -1)) return false;
+  return !starts.some((each) => row < each && each < crash);
 }
 
 /** The last row that shows the end of this kind of error; -1 if there is none. */
@@ -200,6 +203,7 @@ function listRecovered(lines: readonly LogLine[]): LogLine[] {
     // A failed start is resolved if the member served after each of its occurrences.
     if (line.level === 'fatal' || line.program === 'systemd') return rows.every((row) => row < lastServingRow);
     const text = `${line.message} ${line.error}`;
+    if (line.level === 'error' && rows.every((row) => isPartOfPastCrash(timeline, row))) return true;
     if (!TRANSIENT.test(text) || CERTIFICATE.test(text)) return false;
     if (SLOW.test(text) && countSlow(lines) <= MAX_SLOW && timeline.serving.length > 0) return true;
     return hasEnded(line, rows, timeline);

@@ -1,0 +1,56 @@
+/** A failed start that is over ranks below today's fault, and one that goes on above it, whichever way the log is sorted. */
+
+import { expect, it } from 'vitest';
+import { explainText } from '../../../src/doctor/explain-text.ts';
+
+type Row = string | { level: string; msg: string; error?: string };
+
+const START: Row[] = [
+  { level: 'info', msg: 'Running: ' },
+  { level: 'info', msg: 'starting an etcd server' },
+];
+const SERVES: Row[] = [...START, { level: 'info', msg: 'ready to serve client requests' }];
+const error = 'open nope.pem: no such file or directory';
+/** This and the next are what etcd 3.6 logs. */
+const LACKS_FILE: Row[] = [
+  ...SERVES,
+  { level: 'error', msg: 'registerGateway failed', error },
+  { level: 'error', msg: 'setting up serving from embedded etcd failed.', error },
+  { level: 'fatal', msg: 'listener failed', error },
+];
+const PANICS: Row[] = [
+  ...START,
+  { level: 'error', msg: 'both meta pages are invalid, meta0: invalid database, meta1: invalid database' },
+  { level: 'panic', msg: 'failed to open database', error: 'invalid database' },
+  'panic: failed to open database',
+  'goroutine 127 [running]:',
+  'go.etcd.io/etcd/server/v3/storage/backend.New(...)',
+];
+const REJECTS: Row = {
+  level: 'warn',
+  msg: 'rejected connection on client endpoint',
+  error: 'tls: failed to verify certificate: x509: certificate signed by unknown authority',
+};
+
+/** The journal's clock is two hours ahead of etcd's. */
+function formatRow(row: Row, index: number): string {
+  const at = Date.UTC(2026, 2, 1, 10, 0, index);
+  const prefix = `Mar 01 ${new Date(at + 7_200_000).toISOString().slice(11, 19)} pi1 etcd[5]: `;
+  if (typeof row === 'string') return prefix + row;
+  const { level, ...rest } = row;
+  return prefix + JSON.stringify({ level, ts: new Date(at).toISOString(), caller: 'embed/etcd.go:1', ...rest });
+}
+
+const repeat = (rows: Row[]): Row[] => Array.from({ length: 40 }, () => rows).flat();
+
+it.each([
+  ['a missing file that is back', [...LACKS_FILE, ...SERVES, REJECTS], 'wrong-ca'],
+  ['a file that has gone', [...SERVES, REJECTS, ...LACKS_FILE], 'file-missing'],
+  ['a panic that is over', [...PANICS, ...SERVES, REJECTS], 'wrong-ca'],
+  ['a panic that is new', [...SERVES, REJECTS, ...PANICS], 'database-damaged'],
+  ['many panics, and one after a start', [...repeat(PANICS), ...SERVES, REJECTS, ...PANICS], 'database-damaged'],
+])('ranks %s', (_, rows, id) => {
+  const texts = rows.map(formatRow);
+  for (const sorted of [texts, texts.toReversed()])
+    expect(explainText(sorted.join('\n')).diagnosis.findings[0]?.id).toBe(id);
+});
