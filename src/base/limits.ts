@@ -62,7 +62,7 @@ export const MAX_COUNT = {
   archiveEntries: 10_000,
 };
 
-/** For a client's configuration. Deeper nesting and more aliases are refused; the rest of a longer list is reported as unchecked. */
+/** For a client's configuration. Deeper nesting, more aliases and more containers are refused; the rest of a longer list is reported as unchecked. */
 export const MAX_READ = {
   connections: 500,
   containers: 100,

@@ -61,6 +61,16 @@ it.each([
   expect(config?.faults).toHaveLength(1);
 });
 
+it('judges no command without the variables of its container', () => {
+  const service = `  b:\n    image: b\n    command: etcdctl get a\n    environment:\n      ETCDCTL_ENDPOINTS: https://10.0.0.1:2379\n`;
+  const listUrls = (others: number) => {
+    const text = `services:\n${rows(others, (index) => `  a${index}: { image: a }`)}${service}`;
+    return readClientText(text, { fileName: '/srv/compose.yaml' }).configs.map(({ endpoints }) => endpoints[0]?.url);
+  };
+  expect(listUrls(MAX_READ.containers - 1)).toEqual(['https://10.0.0.1:2379']);
+  expect(listUrls(MAX_READ.containers)).toEqual([]);
+});
+
 it('does not count the variables of a Compose file as connections', () => {
   const variables = rows(30, (index) => `      V${index}: x`);
   const others = rows(40, (index) => `  a${index}:\n    image: a\n    environment:\n${variables}`);

@@ -170,8 +170,8 @@ function readFaults(source: Source, { defaultEndpoint: _, ...client }: Client): 
   return candidate.config.faults ? [addEditing(candidate.config, [candidate])] : [];
 }
 
-/** Beyond these, the readers lose track of which block a setting is in, or of its value. */
-const NESTING_LIMITS = ['shellLevels', 'blockLevels', 'aliasedValues'] as const;
+/** Beyond these, the readers lose track of which block or container a setting is in, or of its value. */
+const REFUSING_LIMITS = ['shellLevels', 'blockLevels', 'aliasedValues', 'containers'] as const;
 
 const refuseText = (message: string): Reading => ({ configs: [], problem: { line: 0, message } });
 
@@ -184,8 +184,8 @@ export function readClientText(text: string, options: ReadOptions = {}): Reading
   const withGaps = { ...reading, configs: addGaps(reading.configs, gaps) };
   // In a pasted log, nothing says that the text is a configuration.
   if (source.knownClientsOnly) return withGaps;
-  const nesting = NESTING_LIMITS.find((limit) => source.exceeded.has(limit));
-  if (nesting !== undefined) return refuseText(describeExceeded(nesting));
+  const refusal = REFUSING_LIMITS.find((limit) => source.exceeded.has(limit));
+  if (refusal !== undefined) return refuseText(describeExceeded(refusal));
   if (reading.configs.length > 0) return withGaps;
   const excess = findExceededLimit(text) ?? gaps[0];
   return excess === undefined ? reading : refuseText(excess);
