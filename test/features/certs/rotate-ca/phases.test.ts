@@ -17,7 +17,7 @@ it.each(['deleteProbe', 'saveProbe'])('a phase is not recorded if %s fails', asy
   const saved: unknown[] = [];
   const done = async () => undefined;
   const state = {
-    cas: { stored: done, saveRotation: async (rotation: unknown) => saved.push(rotation) },
+    cas: { stored: done, encryptOldKeys: done, saveRotation: async (rotation: unknown) => saved.push(rotation) },
     clients: { deleteProbe: done, saveProbe: done, [failing]: () => Promise.reject(new Error('ENOSPC')) },
   };
   const step = { rotation: { phase: 'trust' }, client: {} };
