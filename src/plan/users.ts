@@ -25,7 +25,7 @@ import type { UnfinishedOperation } from './controller-state.ts';
 import { warnOfAuthentication, warnOfKubernetes } from './cut-off-clients.ts';
 import { stop, warn } from './finding.ts';
 import { listLeafSpecs } from './leaves.ts';
-import { takesReadAccess } from './open-watches.ts';
+import { listNarrowedClients } from './open-watches.ts';
 import type { Check } from './preflight/check.ts';
 import type { Action } from './types.ts';
 import type { ClusterView } from './view.ts';
@@ -118,7 +118,7 @@ export function planUsers(cluster: ClusterView): Action[] {
         ? t`The profile no longer restricts any client.`
         : t`${accessSummaries.join('; ')}. The profile’s other clients are not limited to a key prefix.`,
     commands: change.steps.map(({ command }) => command),
-    ...(takesReadAccess(cluster, isPaused) && { endsWatches: true }),
+    ...(listNarrowedClients(cluster, isPaused).length > 0 && { endsWatches: true }),
     // Round 0 runs before any member changes, and round 3 after all of them have.
     round: isPaused && change.turnsAuth === 'off' ? 0 : 3,
   });

@@ -181,6 +181,14 @@ describe('open watches', () => {
     const plan = planOperation(createLimitedWorld(APP), createRestore({ ...RESTORE, users, isConfirmed: true }));
     const kinds = plan.actions.map(({ kind }) => kind);
     expect(kinds.slice(kinds.indexOf('users'))).toEqual(['users', ...Array(restarts).fill('restart')]);
+    expect(plan.findings.some(({ id }) => id === 'limits-lapse')).toBe(restarts > 0);
+  });
+
+  it('cause no further restart if an interrupted restore has set the users', () => {
+    const world = createLimitedWorld(APP);
+    const { token } = planCluster(world.input).resolved;
+    const plan = planOperation(world, createRestore({ ...RESTORE, token, isConfirmed: true }));
+    expect(plan.actions.map(({ kind }) => kind)).toEqual(['users']);
   });
 
   it('cause no restart in a run that keeps the users', () => {

@@ -19,6 +19,7 @@ import { planAction } from '../../../plan/action.ts';
 import type { RescueRecord } from '../../../plan/controller-state.ts';
 import type { RestorePoint } from '../../../plan/data-losses.ts';
 import { type Findings, note, stop, warn } from '../../../plan/finding.ts';
+import { warnOfWiderRights } from '../../../plan/open-watches.ts';
 import type { OperationPlan } from '../../../plan/operation.ts';
 import { planRequests } from '../../../plan/plan-requests.ts';
 import type { Action, ActionKind } from '../../../plan/types.ts';
@@ -76,6 +77,7 @@ export const planRestore = (restore: RestoreInput): OperationPlan => ({
     checkStorageVersion(cluster, restore.storageVersion, restore.command),
     describeRestore(cluster, restore),
     warnOfSecondCluster(restore),
+    warnOfWiderRights(cluster),
     warnOfSignatures(cluster, restore),
     restore.revocations && checkRevocations(cluster, restore.revocations, restore.command),
   ],
