@@ -120,6 +120,7 @@ describe.skipIf(!hasKubelet)('guide 001 with an existing CA', () => {
         'etcd/healthcheck-client.key 600 root:root',
         'etcd/peer.crt 600 root:root',
         'etcd/peer.key 600 root:root',
+        'etcd/revoked.crl 600 root:root',
         'etcd/server.crt 600 root:root',
         'etcd/server.key 600 root:root',
       ]);
