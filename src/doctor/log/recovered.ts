@@ -203,7 +203,9 @@ function listRecovered(lines: readonly LogLine[]): LogLine[] {
     // A failed start is resolved if the member served after each of its occurrences.
     if (line.level === 'fatal' || line.program === 'systemd') return rows.every((row) => row < lastServingRow);
     const text = `${line.message} ${line.error}`;
-    if (line.level === 'error' && rows.every((row) => isPartOfPastCrash(timeline, row))) return true;
+    // Without a host's name, the member that served may be another one.
+    const isOwnError = line.level === 'error' && line.host !== undefined;
+    if (isOwnError && rows.every((row) => isPartOfPastCrash(timeline, row))) return true;
     if (!TRANSIENT.test(text) || CERTIFICATE.test(text)) return false;
     if (SLOW.test(text) && countSlow(lines) <= MAX_SLOW && timeline.serving.length > 0) return true;
     return hasEnded(line, rows, timeline);

@@ -33,9 +33,9 @@ const REJECTS: Row = {
 };
 
 /** The journal's clock is two hours ahead of etcd's. */
-function formatRow(row: Row, index: number): string {
-  const at = Date.UTC(2026, 2, 1, 10, 0, index);
-  const prefix = `Mar 01 ${new Date(at + 7_200_000).toISOString().slice(11, 19)} pi1 etcd[5]: `;
+function formatRow(row: Row, second: number, host = 'pi1'): string {
+  const at = Date.UTC(2026, 2, 1, 10, 0, second);
+  const prefix = `Mar 01 ${new Date(at + 7_200_000).toISOString().slice(11, 19)} ${host} etcd[5]: `;
   if (typeof row === 'string') return prefix + row;
   const { level, ...rest } = row;
   return prefix + JSON.stringify({ level, ts: new Date(at).toISOString(), caller: 'embed/etcd.go:1', ...rest });
@@ -50,7 +50,20 @@ it.each([
   ['a panic that is new', [...SERVES, REJECTS, ...PANICS], 'database-damaged'],
   ['many panics, and one after a start', [...repeat(PANICS), ...SERVES, REJECTS, ...PANICS], 'database-damaged'],
 ])('ranks %s', (_, rows, id) => {
-  const texts = rows.map(formatRow);
+  const texts = rows.map((row, index) => formatRow(row, index));
   for (const sorted of [texts, texts.toReversed()])
     expect(explainText(sorted.join('\n')).diagnosis.findings[0]?.id).toBe(id);
+});
+
+const formatLog = (rows: Row[], host: string, firstSecond = 0): string[] =>
+  rows.map((row, index) => formatRow(row, firstSecond + index, host));
+const FAILS = formatLog([...SERVES, REJECTS, ...LACKS_FILE], 'pi1');
+const OTHER = formatLog([...SERVES, REJECTS], 'pi2', 60);
+
+it.each([
+  ['another member serves later in a log without names', [...FAILS, ...OTHER].map((row) => row.replace(/^.*?]: /, ''))],
+  ['two reversed logs follow each other', [...FAILS.toReversed(), ...OTHER.toReversed()]],
+  ['the clock was set back', [...formatLog(SERVES.slice(1), 'pi1', 3600), ...formatLog(LACKS_FILE, 'pi1')]],
+])('keeps a failed start if %s', (_, texts) => {
+  expect(explainText(texts.join('\n')).diagnosis.findings[0]?.id).toBe('file-missing');
 });
