@@ -22,7 +22,7 @@ export function listNarrowedClients(cluster: ClusterView, isPaused = false): str
   const { input, state } = cluster;
   if (state !== 'running' && !isRestore(input)) return [];
   // Restored members serve with the snapshot's users until the run has changed those.
-  const presentUsers = replacesData(cluster) ? input.allowed.restoredUsers : input.observed?.users;
+  const presentUsers = startsWithSnapshot(cluster) ? input.allowed.restoredUsers : input.observed?.users;
   const users = isPaused ? undefined : presentUsers;
   // Another computer may have issued the certificate.
   const exists = (client: string) =>
@@ -33,13 +33,13 @@ export function listNarrowedClients(cluster: ClusterView, isPaused = false): str
   );
 }
 
-/** False if an interrupted restore has given every member its data already. */
-const replacesData = ({ input, hosts }: ClusterView): boolean =>
-  isRestore(input) && hosts.some(({ getsNewData }) => getsNewData);
+/** False if an interrupted restore has got so far that the cluster serves the new data, and shows its users. */
+const startsWithSnapshot = ({ input, hosts, serves }: ClusterView): boolean =>
+  isRestore(input) && (!serves || hosts.some(({ getsNewData }) => getsNewData));
 
 /** etcd's users can be changed only through a member that serves. */
 export function warnOfWiderRights(cluster: ClusterView): Findings {
-  const clients = replacesData(cluster) ? listNarrowedClients(cluster) : [];
+  const clients = startsWithSnapshot(cluster) ? listNarrowedClients(cluster) : [];
   if (clients.length === 0) return [];
   return warn('limits-lapse', [], {
     what: t`The snapshot gives ${formatList(clients)} more access than the profile does.`,

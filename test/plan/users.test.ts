@@ -4,7 +4,7 @@ import type { EtcdUsers } from '../../src/etcd/users.ts';
 import { createRestore } from '../../src/features/snapshots/restore/operation.ts';
 import { planCluster } from '../../src/plan/plan.ts';
 import { parseProfile } from '../../src/profile/parse.ts';
-import { planOperation } from '../features/plans.ts';
+import { planOperation, stopAll } from '../features/plans.ts';
 import { RESTORE } from '../features/snapshots/restore/request.ts';
 import { brief, carryOut, healthyWorld, newWorld, observe, type World } from './fixtures.ts';
 
@@ -189,6 +189,20 @@ describe('open watches', () => {
     const { token } = planCluster(world.input).resolved;
     const plan = planOperation(world, createRestore({ ...RESTORE, token, isConfirmed: true }));
     expect(plan.actions.map(({ kind }) => kind)).toEqual(['users']);
+  });
+
+  it.each([
+    ['no limits', undefined, true],
+    ['the same limits', APP, false],
+  ])('follow a snapshot with %s if a restore was interrupted before the start', (_, saved, isWider) => {
+    const world = createLimitedWorld(APP);
+    const { token } = planCluster(world.input).resolved;
+    const users = saved && world.input.observed?.users;
+    stopAll(world);
+    world.input.observed = undefined;
+    const { actions, findings } = planOperation(world, createRestore({ ...RESTORE, token, users }));
+    expect(actions.some(({ id }) => id.endsWith(':watches'))).toBe(isWider);
+    expect(findings.some(({ id }) => id === 'limits-lapse')).toBe(isWider);
   });
 
   it('cause no restart in a run that keeps the users', () => {
