@@ -70,7 +70,8 @@ describe.each([{ tls: false }, { tls: true }])('cluster built by guide 002 (TLS:
     const plan = await lab.run(['plan', 'byhand']);
     expect(plan, plan.stdout + plan.stderr).toMatchObject({ code: 2 });
     const early = await lab.run(['member', 'update', 'byhand', '--dry-run']);
-    expect(early.stdout, early.stderr).toMatch(/still use their original setup[\s\S]*etcd-wizard replay byhand/);
+    expect(early.code, early.stdout).toBe(1);
+    expect(early.stderr).toMatch(/still use their original setup[\s\S]*etcd-wizard replay byhand/);
     const ids = await listIds();
     const stopClient = await startClient(lab.host(0), `${CTL} --endpoints ${endpoints()} ${flags}`);
     const endpoint = `${tls ? 'https' : 'http'}://${lab.host(0).address}:2379`;
