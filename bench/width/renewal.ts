@@ -24,10 +24,8 @@ export const renewal = (runs: number): Promise<Row[]> =>
     const [usual, tenfold] = [await measureSize(5), await measureSize(50)];
     return [
       ...featureRows('`certs renew --all`', 'cfssl and ssh', usual, tenfold),
-      floorRow(
-        `${usual.size}: that script, and \`certs renew\` with nothing due`,
-        [usual.plain, usual.check],
-        usual.plain,
+      ...[usual, tenfold].map(({ size, plain, check }) =>
+        floorRow(`${size}: that script, and \`certs renew\` with nothing due`, [plain, check], plain),
       ),
     ];
   });
