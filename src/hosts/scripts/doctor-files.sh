@@ -69,7 +69,7 @@ look() {
   return 1
 }
 ## `head_of FILE`: the first 12 bytes in hex. 30 starts DER, and 3082….020103 a PKCS#12 file (version 3).
-head_of() { head -c 12 "$1" | od -An -v -tx1 | tr -d ' \n'; }
+head_of() { od -An -v -tx1 -N12 <"$1" | tr -d ' \n'; }
 send() {
   say bytes "$path"
   if [ "$size" -le @FILE@ ] 2>/dev/null; then base64 <"$place"; else head -c @FILE@ "$place" | base64; fi
@@ -78,7 +78,7 @@ send() {
 der_element() {
   body=$(($1 + 2))
   # shellcheck disable=SC2046 # Splits the output into bytes.
-  set -- "$2" $(tail -c "+$(($1 + 1))" "$place" 2>/dev/null | head -c 6 | od -An -v -tu1)
+  set -- "$2" $(od -An -v -tu1 "-j$1" -N6 2>/dev/null <"$place")
   [ $# -ge 3 ] && [ "$1" = "$2" ] || return 1
   length=$3
   shift 3
@@ -94,7 +94,7 @@ der_element() {
 # has this structure. Bytes after it could be a key, so it must fill the file.
 is_signed_der() {
   der_element 0 48 && whole=$next && der_element "$body" 48 && der_element "$next" 48 && der_element "$next" 3 &&
-    [ "$next" = "$whole" ] && [ "$whole" = "$(stat -L -c %s "$place")" ]
+    [ "$next" = "$whole" ] && [ "$whole" = "$size" ]
 }
 ## `public_file`: sends a certificate, CA or CRL file without any private key in it. For other content it reports only
 ## the kind.
@@ -102,7 +102,7 @@ public_file() {
   look file || return 0
   ## A shortcut: `examine_all` has listed the files that have a PEM block, and those that have no private key.
   if has_line "$with_pem" "$place" && has_line "$without_key" "$place"; then send; return; fi
-  if grep -qs 'PRIVATE KEY' "$place"; then
+  if ! has_line "$without_key" "$place" && grep -qs 'PRIVATE KEY' "$place"; then
     # If key data is on the line of a marker, or the first marker is missing, the key cannot be cut out: nothing is sent.
     if grep -qs -E 'PRIVATE KEY.*[A-Za-z0-9+/=]{20}|[A-Za-z0-9+/=]{20}.*PRIVATE KEY' "$place" || ! grep -qs 'BEGIN [A-Z0-9 ]*PRIVATE KEY' "$place"; then
       say kind "$path" key
