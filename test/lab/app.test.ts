@@ -149,6 +149,8 @@ describe('home screen', () => {
     await screen.press('Enter');
     await screen.shows(/homelab +● healthy.*❯ Troubleshoot/s);
     await screen.press('Escape');
+    await screen.shows(/esc home/);
+    await screen.press('Escape');
     await screen.shows(/❯ homelab +● healthy/);
     expect(await readFile(file, 'utf8')).toBe(before);
     await screen.press('q');

@@ -100,7 +100,9 @@ describe.skipIf(isSkipped)('a cluster that requires a client name', () => {
     await runWizard(lab, 'handoff patroni homelab --hosts pi1 --yes', 1);
 
     await writeFile(path, (await readFile(path, 'utf8')).replace(/client: clients\.homelab\.etcd,?/, ''));
-    await runWizard(lab, 'replay homelab --yes');
+    // The certificates keep the name until the second run.
+    await runWizard(lab, 'replay homelab --yes', 4);
     await runWizard(lab, check);
+    await runWizard(lab, 'replay homelab --yes');
   }, 300_000);
 });

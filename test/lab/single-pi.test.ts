@@ -42,10 +42,10 @@ it('moves the data to an SSD by the printed steps, without a lost write', async 
   await lab.controller.exec('sed', ['-i', 's,/var/lib/etcd/homelab,/mnt/ssd/etcd,', profile]);
   let copy: string[] = [];
   await whileWriting(lab, async () => {
-    const { stdout } = await lab.run(['plan', 'homelab']);
-    const [, login = '', script = '', next = ''] = /ssh -t (\S+) '(.*)'\n\s*etcd-wizard (.*)/.exec(stdout) ?? [];
+    const { stderr } = await lab.run(['plan', 'homelab']);
+    const [, login = '', script = '', next = ''] = /ssh -t (\S+) '(.*)'\n\s*etcd-wizard (.*)/.exec(stderr) ?? [];
     copy = ['-t', login, script];
-    expect(await lab.controller.openssh(copy), stdout).toMatchObject({ code: 0 });
+    expect(await lab.controller.openssh(copy), stderr).toMatchObject({ code: 0 });
     const screen = await open(...next.split(' '));
     await screen.shows(/y apply/, 60_000);
     await screen.press('y');
