@@ -11,8 +11,8 @@ import { buildCluster, listSshCommands, pasteCommand, runWizard } from './paste.
 let lab: Lab;
 const written: string[] = [];
 
-async function run(line: string): Promise<string> {
-  const printed = await runWizard(lab, line);
+async function run(line: string, code = 0): Promise<string> {
+  const printed = await runWizard(lab, line, code);
   const transcript = process.env.ETCD_WIZARD_TEST_TRANSCRIPT;
   if (transcript) await appendFile(transcript, `$ ${line}\n${printed}\n`);
   return printed;
@@ -37,10 +37,11 @@ async function expectSameCluster(host: Host): Promise<void> {
   expect((await ask(host, `nodes/${host.name}`)).code).toBe(0);
 }
 
+/** It exits with 4, because the control plane misses its new certificate. */
 async function replace(host: Host): Promise<string> {
   await host.reflash();
   await installKubernetes(host);
-  return run(`member replace homelab ${host.name} --yes`);
+  return run(`member replace homelab ${host.name} --yes`, 4);
 }
 
 async function join(host: Host, printed: string): Promise<void> {
@@ -76,6 +77,9 @@ describe.skipIf(!hasKubeadm)('kubeadm with an external etcd', { timeout: 1_200_0
       lab.host(1),
       printed.replace(/key=.*/, (line) => `ssh -t pat@${plane.address} '${line}'`),
     );
+    for (const update of listSshCommands(await run('replay homelab --yes')))
+      await pasteCommand(lab, update, KUBEADM_MS);
+    await run('plan homelab');
   });
 
   it('lets an added member’s host join', async () => {
