@@ -50,7 +50,7 @@ describe('a forgotten cluster', { timeout: 600_000 }, () => {
     await answer(/Press Enter to continue/, 'Enter');
     await answer(/save and repair/, 'Enter');
     await answer(/y apply/, 'y');
-    await answer(/✓ The CA has been replaced/, 'Enter');
+    await answer(/▲ The CA has been replaced on all members except pi2/, 'Enter');
     expect(await servesEarlierKey(lab.host(0))).toBe(true);
 
     await switchOn(lab.host(1));
