@@ -6,9 +6,9 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { CLI } from './cli.ts';
 import { USERS } from './image.ts';
 import { Lab } from './lab.ts';
-import { WindowsComputer } from './windows.ts';
+import { canWineRunNode, WindowsComputer } from './windows.ts';
 
-describe.skipIf(process.arch !== 'x64')('Node’s Windows build under Wine', () => {
+describe.runIf(await canWineRunNode())('Node’s Windows build under Wine', () => {
   let lab: Lab;
   let computer: WindowsComputer;
   const run = async (...args: string[]) => {
