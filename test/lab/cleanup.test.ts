@@ -90,7 +90,10 @@ describe('a new cluster with its data in /var/lib/etcd, after a forced purge', (
   beforeAll(async () => {
     lab = await Lab.start();
     const hosts = lab.hosts.map(({ address }) => `pi@${address}`).join(',');
-    await run(`new --name homelab --hosts ${hosts} --install archive --archives ${(await release('3.5')).version}`);
+    const { version } = await release('3.5');
+    await run(`new --name homelab --hosts ${hosts} --install archive --archives ${version} --save-only`);
+    await lab.controller.exec('sed', ['-i', '/dataDir:/d', '.config/etcd-wizard/profiles/homelab.yaml']);
+    await run('replay homelab');
     await run('certs export homelab --client root --out root');
     await askEtcd(lab, 'put', 'first', 'kept');
     await run('snapshot save homelab --to saved');
