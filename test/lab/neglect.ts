@@ -108,9 +108,7 @@ export const servesEarlierKey = async (host: Host): Promise<boolean> =>
 
 /** The first command after the result's headline. A plan above it has been confirmed already. */
 function findNextStep(output: string): string | undefined {
-  if (/^▲ The cluster responds.*apply the settings \(replay\)/s.test(output)) return 'replay homelab';
-  // What a plan leaves for later is no step of its result.
-  const lines = output.replace(/This run leaves that as it is\.\n.*/, '').split('\n');
+  const lines = output.split('\n');
   const start = lines.findLastIndex((line) => /^[✓✗] (?!done|failed|connected|checked)/.test(line));
   const after = lines.slice(Math.max(0, start)).join('\n');
   const command = /^ +(?:Fix: +)?etcd-wizard (.+)$/m.exec(after)?.[1];
