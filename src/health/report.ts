@@ -34,8 +34,10 @@ export interface ReportOptions
   recordSize?: (bytes: number) => Promise<readonly SizeRecord[]>;
   /** What this computer's records add to a report. Called with each sample. */
   readRecords?: () => Promise<Records>;
-  /** The command that enables etcd's authentication. Set only if the profile limits clients' access, which needs it. */
-  enableLimitsCommand?: string;
+  /** Set for a saved cluster. */
+  replayCommand?: string;
+  /** Such limits need etcd's authentication. */
+  hasLimitedClients?: boolean;
 }
 
 /** What the members answered. */
@@ -67,11 +69,13 @@ export async function buildHealthReport(
   { samples, members, usesAuth, plainPorts = [], brokenLinks }: Observation,
   { features, unfinished = [], running, waitingRotation, warnings = [], outdatedPack, unappliedEdits }: Extras,
 ): Promise<ClusterHealth> {
-  const { expected, enableLimitsCommand } = options;
-  const limitsWarning = [
-    t`Client access limits are disabled: every client can read and write all keys.`,
-    ...(unfinished.length === 0 ? [t`To enable them: ${enableLimitsCommand}`] : []),
-  ].join(' ');
+  const { expected, replayCommand, hasLimitedClients } = options;
+  const lacksLimits = hasLimitedClients && usesAuth === false;
+  const canReplay = replayCommand !== undefined && unfinished.length === 0;
+  const unapplied = [
+    ...(lacksLimits ? [t`Client access limits are disabled: every client can read and write all keys.`] : []),
+    ...features.flatMap(({ notSetUp }) => notSetUp ?? []),
+  ].map((problem) => (canReplay ? [problem, t`To enable them: ${replayCommand}`].join(' ') : problem));
   const bytesInUse = Math.max(...samples.flatMap(({ dbInUseBytes }) => dbInUseBytes ?? []));
   const health = evaluateHealth(samples, {
     now: Date.now(),
@@ -91,7 +95,7 @@ export async function buildHealthReport(
     unfinished,
     running,
     waitingRotation,
-    warnings: enableLimitsCommand !== undefined && usesAuth === false ? [limitsWarning, ...warnings] : warnings,
+    warnings: [...unapplied, ...warnings],
   });
   // A cluster that does not serve has more urgent problems, and may have no data to put into a new kit.
   const isServing = health.state === 'healthy' || health.state === 'degraded';

@@ -221,8 +221,10 @@ export interface Warning {
 
 /** What a feature adds to the report. Each `field` is a name in the JSON. */
 export interface FeatureHealth {
-  /** `why` goes into the member's JSON, `text` into its warnings. */
-  failures?: { member: string; field: `${string}Failure`; why: string; text: string }[];
+  /** `why` goes into the member's JSON, `text` into its warnings, unless `notSetUp` covers the failure. */
+  failures?: { member: string; field: `${string}Failure`; why: string; text?: string }[];
+  /** Says which job of the profile the hosts lack. The report adds the command that installs it. */
+  notSetUp?: string;
   successes?: Success[];
   /** Says that no host could be asked. Features share that cause, so only the first one is shown. */
   unchecked?: string | undefined;

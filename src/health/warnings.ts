@@ -89,7 +89,7 @@ function listMemberWarnings(member: MemberHealth, { clusterId, leaderId, options
   if (renewalFailure !== undefined)
     warnings.push(t`certificate renewal is failing on its host. ${renewalFailure} Run the doctor to find out why.`);
   const failedJobs = options.features?.flatMap(({ failures = [] }) => failures) ?? [];
-  warnings.push(...failedJobs.flatMap((job) => (job.member === name ? job.text : [])));
+  warnings.push(...failedJobs.flatMap((job) => (job.member === name ? (job.text ?? []) : [])));
   return member.up ? [...warnings, ...listRunningMemberWarnings(member, leaderId)] : warnings;
 }
 

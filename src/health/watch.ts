@@ -58,7 +58,7 @@ export function createHealthSource(options: HealthSourceOptions): HealthSource {
     if (isListDue) members = (await askMember(links, (client) => client.members()))?.members ?? members;
     // Authentication matters only if the profile limits clients' access. While authentication is off, every sample
     // checks again.
-    if (options.enableLimitsCommand !== undefined && (isListDue || !usesAuth))
+    if (options.hasLimitedClients && (isListDue || !usesAuth))
       usesAuth = (await askMember(links, (client) => client.usesAuth())) ?? usesAuth;
     const namedSamples = samples.map((sample) => withMemberName(sample, members, profileMembers !== undefined));
     const faults = await peers.update(namedSamples);

@@ -21,6 +21,9 @@ export function readLastResult(content = ''): Result | undefined {
   return state === undefined ? undefined : { state, at: Number(seconds) * 1000, text: `${text}.` };
 }
 
+/** Why a job fails on a host that has no result. */
+export const NOT_SET_UP = t`Not set up yet; apply the settings (replay).`;
+
 /** Whether the timer's first run has succeeded. Otherwise the next plan sets the timer up again. */
 export const isSetUp = (last: ReturnType<typeof readLastResult>): boolean =>
   last !== undefined && last.state !== 'unready';

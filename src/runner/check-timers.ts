@@ -5,6 +5,7 @@ import { t } from '../base/language.ts';
 import { unlessAborted } from '../base/parallel.ts';
 import type { HostTimer } from '../etcd/host-timers.ts';
 import type { Transport } from '../hosts/transport.ts';
+import { NOT_SET_UP } from '../plan/timer-result.ts';
 import type { Profile } from '../profile/schema.ts';
 
 /**
@@ -46,6 +47,8 @@ export interface TimerReport {
   results: ReadonlyMap<string, string>;
   /** By member name: why the job fails there. */
   failures: ReadonlyMap<string, string>;
+  /** The members among `failures` whose hosts do not have the job at all. */
+  missing: string[];
   /** When it last worked on any host, epoch milliseconds. */
   lastAt?: number;
   /** Set if no host could be read: the reason. */
@@ -90,6 +93,9 @@ export function createTimerCheck(
     return {
       results,
       failures: new Map(failures),
+      missing: hosts.flatMap(({ name }) =>
+        failures.some(([host, why]) => host === name && why === NOT_SET_UP) ? name : [],
+      ),
       ...(successTimes.length > 0 && { lastAt: Math.max(...successTimes) }),
       ...(results.size === 0 && lastProblem !== undefined && { unknown: lastProblem }),
     };

@@ -39,7 +39,8 @@ export async function loadHealthContext(io: CommandIo, cluster: Cluster): Promis
     quotaBytes: getQuota(profile.etcd.extraArgs),
     recordSize: createSizeRecorder(state.folder),
     readRecords: throttle(() => readRecords(io, cluster).catch(() => ({}))),
-    ...(hasLimitedClients(profile) && { enableLimitsCommand: nameProgram(`etcd-wizard replay ${profileArg}`) }),
+    replayCommand: nameProgram(`etcd-wizard replay ${profileArg}`),
+    hasLimitedClients: hasLimitedClients(profile),
   };
 }
 

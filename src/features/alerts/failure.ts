@@ -4,7 +4,7 @@
 import { cleanLine } from '../../base/clean.ts';
 import { t } from '../../base/language.ts';
 import { formatMoment } from '../../etcd/snapshot-file.ts';
-import { readLastResult } from '../../plan/timer-result.ts';
+import { NOT_SET_UP, readLastResult } from '../../plan/timer-result.ts';
 
 /** After this long without a new result, the timer counts as stopped. To spare SD cards, it writes only hourly. */
 const MAX_RESULT_AGE_MS = 2 * 60 * 60 * 1000;
@@ -15,7 +15,7 @@ const MAX_RESULT_AGE_MS = 2 * 60 * 60 * 1000;
  */
 export function findAlertFailure(result: string | undefined, now: number): string | undefined {
   const last = readLastResult(result);
-  if (last === undefined) return t`Not set up yet; apply the settings (replay).`;
+  if (last === undefined) return NOT_SET_UP;
   if (last.state !== 'ok') return last.text;
   return now > last.at + MAX_RESULT_AGE_MS
     ? t`Its timer has not run since ${formatMoment(new Date(last.at))}.`

@@ -1,6 +1,6 @@
 /** Adds to the health report whether the hosts can send alerts, and the disk problems that their timers found. */
 
-import { formatRelativeTime } from '../../base/format.ts';
+import { formatList, formatRelativeTime } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { NOTIFY } from '../../etcd/host-timers.ts';
 import type { FeatureCheck, FeatureHealth } from '../../health/types.ts';
@@ -34,17 +34,18 @@ export function createAlertsCheck(profile: Profile, connections: Connections): F
     },
   });
   return async () => {
-    const { results, failures, lastAt, unknown: whyUnchecked } = await check();
+    const { results, failures, missing, lastAt, unknown: whyUnchecked } = await check();
     const alertFailures = [...failures].map(
       ([member, why]): Failure => ({
         member,
         field: 'notifyFailure',
         why,
-        text: t`its host cannot send alerts right now. ${why}`,
+        ...(!missing.includes(member) && { text: t`its host cannot send alerts right now. ${why}` }),
       }),
     );
     return {
       failures: [...listDiskFailures(results), ...alertFailures],
+      ...(missing.length > 0 && { notSetUp: t`Alerts are not set up on ${formatList(missing)}.` }),
       successes: lastAt === undefined ? [] : [describeLastCheck(lastAt)],
       unchecked: whyUnchecked && t`could not check whether the hosts can send alerts: ${whyUnchecked}`,
     };

@@ -2,6 +2,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it, vi } from 'vitest';
+import type { ClusterHealth } from '../../../src/health/types.ts';
 import { WAIT_MS } from '../../setup/limits.ts';
 import { FakeCluster } from '../../support/fake-cluster.ts';
 
@@ -50,6 +51,22 @@ it('reports what the hosts do by themselves', async () => {
   hosts.pi1.answer = () => ({ stdout: `ok ${now} Saved revision 7.\n` });
   hosts.pi2.answer = () => ({ stdout: `failed ${now} The disk is full.\n` });
   await cluster.expectRun(HEALTH, 0, ['pi2: its host is not taking snapshots. The disk is full.']);
+});
+
+it('gives one command for all hosts that lack the backups, and none once they have them', async () => {
+  await cluster.configure('snapshots: { every: 1d, keep: 3 }');
+  await cluster.run(['certs', 'list', './lab.yaml', '--accept-new-host-keys']);
+  const saved = () => ({ stdout: `ok ${Math.floor(Date.now() / 1000)} Saved revision 7.\n` });
+  const listAdvice = async (): Promise<string[]> => {
+    const { remarks, members } = JSON.parse((await cluster.run(`${HEALTH} --json`.split(' '))).stdout) as ClusterHealth;
+    return [...remarks, ...members.flatMap((member) => member.remarks)].filter((each) => each.includes('replay'));
+  };
+  hosts.pi1.answer = () => ({ stdout: '' });
+  hosts.pi2.answer = () => ({ stdout: '' });
+  expect(await listAdvice()).toEqual([expect.stringMatching(/pi1 and pi2.*: etcd-wizard replay \S*lab\.yaml$/)]);
+  hosts.pi1.answer = saved;
+  hosts.pi2.answer = saved;
+  expect(await listAdvice()).toEqual([]);
 });
 
 it('goes on until it is interrupted', async () => {

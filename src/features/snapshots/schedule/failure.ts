@@ -5,7 +5,7 @@
 import { t } from '../../../base/language.ts';
 import { GRACE } from '../../../etcd/host-timers.ts';
 import { formatMoment } from '../../../etcd/snapshot-file.ts';
-import { readLastResult } from '../../../plan/timer-result.ts';
+import { NOT_SET_UP, readLastResult } from '../../../plan/timer-result.ts';
 import { getSnapshotInterval, type SnapshotSettings } from '../../../profile/snapshots-schema.ts';
 
 /** The newest good snapshot on a host. */
@@ -29,7 +29,7 @@ export function findSnapshotFailure(
   now: number,
 ): string | undefined {
   const last = readLastResult(result);
-  if (last === undefined) return t`Not set up yet; apply the settings (replay).`;
+  if (last === undefined) return NOT_SET_UP;
   if (last.state !== 'ok') return last.text;
   // Before the first snapshot, the age counts from the timer's last result.
   const { at } = readHostSnapshot(result) ?? last;

@@ -1,6 +1,6 @@
 /** The health report's check of scheduled backups: reads each host's result files, and reports failures and the latest successes. */
 
-import { formatRelativeTime } from '../../../base/format.ts';
+import { formatList, formatRelativeTime } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
 import { COPIES, SNAPSHOTS } from '../../../etcd/host-timers.ts';
 import type { FeatureCheck, Success } from '../../../health/types.ts';
@@ -23,7 +23,7 @@ export function createSnapshotCheck(
     findLast: (result) => readHostSnapshot(result)?.at,
   });
   return async () => {
-    const { results, failures, lastAt, unknown: uncheckedReason } = await check();
+    const { results, failures, missing, lastAt, unknown: uncheckedReason } = await check();
     const copies = new Map(
       [...results].flatMap(([host, text]) => {
         const result = readCopyResult(text);
@@ -39,8 +39,9 @@ export function createSnapshotCheck(
         member,
         field: 'snapshotFailure',
         why,
-        text: t`its host is not taking snapshots. ${why}`,
+        ...(!missing.includes(member) && { text: t`its host is not taking snapshots. ${why}` }),
       })),
+      ...(missing.length > 0 && { notSetUp: t`Backups are not set up on ${formatList(missing)}.` }),
       successes: [...describeSave(lastAt), ...describeCopy(findNewestCopy(copies.values()))],
       unchecked: uncheckedReason && t`could not check whether the hosts take snapshots: ${uncheckedReason}`,
       warnings: copyFailure ? [t`no recent off-site copy. ${copyFailure}`] : [],
