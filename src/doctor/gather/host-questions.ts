@@ -105,7 +105,7 @@ function listFileQuestions(etcd: EtcdInstance): HostQuestion[] {
   const { kind, name = '' } = etcd.manager ?? {};
   const isOwnService =
     (kind === 'systemd' || kind === 'openrc') && !etcd.container && /^etcd(?:\.service)?$/.test(name);
-  if (isOwnService) questions.push(['public', START_CHECK_FILE]);
+  if (isOwnService) questions.push(['access', START_CHECK_FILE]);
   const dataDir = locateSetting(etcd, 'data-dir');
   // For a stopped member without a service, only its data shows the account and version that it ran with.
   if (dataDir && !etcd.process && !etcd.manager) questions.push(['writer', dataDir.path]);

@@ -74,27 +74,25 @@ send() {
   say bytes "$path"
   if [ "$size" -le @FILE@ ] 2>/dev/null; then base64 <"$place"; else head -c @FILE@ "$place" | base64; fi
 }
-# der_element OFFSET TAG: true if a DER element with this tag begins there. Sets body and next to the offsets of its content and its end.
-der_element() {
-  body=$(($1 + 2))
-  # shellcheck disable=SC2046 # Splits the output into bytes.
-  set -- "$2" $(od -An -v -tu1 "-j$1" -N6 2>/dev/null <"$place")
-  [ $# -ge 3 ] && [ "$1" = "$2" ] || return 1
-  length=$3
-  shift 3
-  if [ "$length" -ge 128 ]; then
-    count=$((length - 128)) length=0
-    [ "$count" -le $# ] || return 1
-    body=$((body + count))
-    while [ "$count" -gt 0 ]; do length=$((length * 256 + $1)) count=$((count - 1)); shift; done
-  fi
-  next=$((body + length))
-}
 # Certificates, requests and CRLs in DER are a SEQUENCE (48) of content, algorithm and signature (BIT STRING, 3). No private key format
 # has this structure. Bytes after it could be a key, so it must fill the file.
 is_signed_der() {
-  der_element 0 48 && whole=$next && der_element "$body" 48 && der_element "$next" 48 && der_element "$next" 3 &&
-    [ "$next" = "$whole" ] && [ "$whole" = "$size" ]
+  # shellcheck disable=SC2046 # Splits the output into bytes.
+  set -- $(od -An -v -tu1 2>/dev/null <"$place")
+  is_inside=
+  for tag in 48 48 48 3; do
+    [ $# -ge 2 ] && [ "$1" = "$tag" ] || return 1
+    length=$2
+    shift 2
+    if [ "$length" -ge 128 ]; then
+      count=$((length - 128)) length=0
+      [ "$count" -le 4 ] && [ "$count" -le $# ] || return 1
+      while [ "$count" -gt 0 ]; do length=$((length * 256 + $1)) count=$((count - 1)); shift; done
+    fi
+    if [ -z "$is_inside" ]; then [ "$length" = $# ] && is_inside=yes || return 1
+    else [ "$length" -le $# ] && shift "$length" || return 1; fi
+  done
+  [ $# = 0 ]
 }
 ## `public_file`: sends a certificate, CA or CRL file without any private key in it. For other content it reports only
 ## the kind.
@@ -278,16 +276,16 @@ kernel_log() {
 questions= existing= public=
 read_mounts /proc/mounts
 while IFS=$TAB read -r kind path inside from && [ "$kind" != end ]; do
-  case $kind in public | key | data | writer | nearby | linked | namesake | log)
+  case $kind in public | key | access | data | writer | nearby | linked | namesake | log)
     if is_unplugged "$path"; then
-      case $kind in public | key | data) say absent "$path" ;; esac
+      case $kind in public | key | access | data) say absent "$path" ;; esac
       [ "$kind" != data ] || say realpath "$path" "$reached$beyond"
       continue
     fi ;;
   esac
   questions=$questions$NL$kind$TAB$path$TAB$inside$TAB$from
   [ -z "$inside" ] || continue
-  case $kind in public | key | data) [ ! -e "$path" ] || existing=$existing$NL$path ;; esac
+  case $kind in public | key | access | data) [ ! -e "$path" ] || existing=$existing$NL$path ;; esac
   if [ "$kind" = public ] && [ -f "$path" ]; then public=$public$NL$path; fi
 done
 exec </dev/null
@@ -310,6 +308,8 @@ for question in $questions; do
       [ -n "$uid" ] || uid=$(id -u -- "$user" 2>/dev/null) && gid=${gid:-$(id -g -- "$user")} || say nouser "$user" ;;
     public) public_file ;;
     key) key_file ;;
+    ## Only whether etcd's user can read the file.
+    access) look file ;;
     nearby) nearby_files "$path" ;;
     linked) linked_files "$path" ;;
     namesake) find_namesakes "$path" "$inside" ;;

@@ -42,7 +42,7 @@ it.each<[string, object, object?]>([
   expect(getTestUser(instance(etcd))).toEqual(expected);
 });
 
-const START_CHECK = 'public|/etc/etcd-wizard/start-check.sh';
+const START_CHECK = 'access|/etc/etcd-wizard/start-check.sh';
 const ask = (etcd: EtcdInstance | undefined, ...others: EtcdInstance[]) =>
   listQuestions({ etcd, others, found: discover() }).map((each) => each.join('|'));
 const managed = (manager: object, settings = {}, more = {}) =>
