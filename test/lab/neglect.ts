@@ -109,7 +109,9 @@ export const servesEarlierKey = async (host: Host): Promise<boolean> =>
 /** The first command after the result's headline. A plan above it has been confirmed already. */
 function findNextStep(output: string): string | undefined {
   const lines = output.split('\n');
-  const start = lines.findLastIndex((line) => /^[✓✗] (?!done|failed|connected|checked)/.test(line));
+  const verdict = lines.findLastIndex((line) => /^[✓✗] (?!done|failed|connected|checked)/.test(line));
+  // The headline of a partial result has the mark that warnings have, too.
+  const start = verdict >= 0 ? verdict : lines.findIndex((line) => line.startsWith('▲ '));
   const after = lines.slice(Math.max(0, start)).join('\n');
   const command = /^ +(?:Fix: +)?etcd-wizard (.+)$/m.exec(after)?.[1];
   // These are no part of the recovery.
