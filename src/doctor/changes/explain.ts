@@ -23,9 +23,8 @@ const SLOW_DISK: CauseId = 'slow-disk';
 export function explainByChanges(diagnosis: Diagnosis, evidence: Evidence): Diagnosis {
   const { findings } = diagnosis;
   const { sinceHealthy: since } = evidence;
-  const isFaulty =
-    findings.length > 0 || evidence.members.some(({ sample }) => sample !== undefined && !sample.healthy);
-  if (since === undefined || !isFaulty) return diagnosis;
+  const hasUnhealthyMember = evidence.members.some(({ sample }) => sample !== undefined && !sample.healthy);
+  if (since === undefined || (findings.length === 0 && !hasUnhealthyMember)) return diagnosis;
   const sinceHealthy = {
     at: since.at,
     // Drops the fields that are only for internal use.
@@ -40,7 +39,9 @@ export function explainByChanges(diagnosis: Diagnosis, evidence: Evidence): Diag
     (finding) =>
       !unexplainedFindings.includes(finding) && (finding.id !== SLOW_DISK || unexplainedFindings.length === 0),
   );
-  if (explainingFindings.length > 0) return { ...diagnosis, sinceHealthy };
+  // A merely possible finding, such as a few slow requests, is no sign that a change has broken a cluster that works.
+  const needsCause = hasUnhealthyMember || unexplainedFindings.length > 0;
+  if (explainingFindings.length > 0 || !needsCause) return { ...diagnosis, sinceHealthy };
   const hosts = unexplainedFindings.flatMap((finding) => finding.hosts);
   // An expected change comes from a step that the wizard told the user to take, so it is never blamed.
   const unexpectedChanges = since.changes.filter(({ isExpected }) => !isExpected);

@@ -246,6 +246,17 @@ describe('a member that does not start', () => {
     expect(diagnoseEvidence(evidence).diagnosis.findings.map(({ id }) => id)).toEqual(['slow-disk']);
   });
 
+  it('is not invented from a change and a few slow requests while all members work', async () => {
+    const evidence = await inspectHosts();
+    evidence.sinceHealthy = { at: NOW - 90 * MINUTE, changes: [{ host: 'pi2', what: 'initial-cluster changed' }] };
+    const ts = new Date(NOW - 5 * MINUTE).toISOString();
+    const text = JSON.stringify({ level: 'warn', ts, msg: 'apply request took too long', took: '320ms' });
+    evidence.lines.push({ ...(parseLine(text, { host: 'pi1', program: 'etcd' }) ?? expect.fail()), count: 6 });
+    const { findings } = diagnoseEvidence(evidence).diagnosis;
+    expect(findings[0]).toMatchObject({ id: 'slow-disk', certainty: 'possible' });
+    expect(findings.map(({ id }) => id)).not.toContain('changed-since-healthy');
+  });
+
   it('is explained by a change if systemd did not wait for it', async () => {
     const { findings } = await diagnoseDown('activating (auto-restart, timeout)', ({ lines }) => {
       const time = new Date(NOW - 5 * MINUTE).toISOString();
