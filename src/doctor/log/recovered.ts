@@ -72,17 +72,35 @@ const MAX_LATE_PROBES = 4;
 /**
  * Whether this line is a crash that may be over, because the member served after its last occurrence or the order of
  * the rows is unknown. A start proves nothing if the crash has come back after one. A panic usually returns at each
- * start, so it needs a host's name: the line that shows a member serving may come from another log in the same paste.
+ * start, so it must be the same member that serves.
  */
-export function mayBePastCrash({ host, message, rows = [] }: LogLine, lines: readonly LogLine[]): boolean {
+export function mayBePastCrash(line: LogLine, lines: readonly LogLine[]): boolean {
+  const { host, message, rows = [] } = line;
   const isOfRuntime = message.startsWith('fatal error: ');
-  if (!isOfRuntime && (host === undefined || !message.startsWith('panic: '))) return false;
+  if (!isOfRuntime && !(message.startsWith('panic: ') && isOfMemberThatServes(line, lines))) return false;
   const [first = 0, last = 0] = [rows[0], rows.at(-1)];
   const serving = listServingRows(lines).get(host) ?? [];
   if (serving.some((row) => first < row && row < last)) return false;
   return serving.some((row) => row > last) || (isOfRuntime && hasUnknownOrder(lines));
 }
 
+/**
+ * A paste without host names may join the logs of several members. It counts as one member's if all starts have the
+ * same name, and one lies before this line and one between it and the serving.
+ */
+function isOfMemberThatServes({ host, rows = [] }: LogLine, lines: readonly LogLine[]): boolean {
+  if (host !== undefined) return true;
+  const starts = listStartsOfOnlyMember(lines);
+  const lastServing = Math.max(0, ...(listServingRows(lines).get(host) ?? []));
+  const [first = 0, last = 0] = [rows[0], rows.at(-1)];
+  return starts.some((row) => row < first) && starts.some((row) => last < row && row < lastServing);
+}
+
+const listStartsOfOnlyMember = memoizeByLog((lines) => {
+  const starts = lines.filter(({ host, message }) => host === undefined && message === 'starting an etcd server');
+  const names = new Set(starts.map(({ fields }) => fields.name));
+  return names.size === 1 && !names.has(undefined) && !isOutOfOrder(lines) ? starts.flatMap(getRows) : [];
+});
 const hasUnknownOrder = memoizeByLog(isOutOfOrder);
 const listServingRows = memoizeByLog((lines) => {
   const serving = lines.filter(({ message }) => SERVING.test(message));
@@ -203,8 +221,7 @@ function listRecovered(lines: readonly LogLine[]): LogLine[] {
     // A failed start is resolved if the member served after each of its occurrences.
     if (line.level === 'fatal' || line.program === 'systemd') return rows.every((row) => row < lastServingRow);
     const text = `${line.message} ${line.error}`;
-    // Without a host's name, the member that served may be another one.
-    const isOwnError = line.level === 'error' && line.host !== undefined;
+    const isOwnError = line.level === 'error' && isOfMemberThatServes(line, lines);
     if (isOwnError && rows.every((row) => isPartOfPastCrash(timeline, row))) return true;
     if (!TRANSIENT.test(text) || CERTIFICATE.test(text)) return false;
     if (SLOW.test(text) && countSlow(lines) <= MAX_SLOW && timeline.serving.length > 0) return true;

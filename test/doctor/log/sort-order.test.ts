@@ -1,9 +1,9 @@
 /** A failed start that is over ranks below today's fault, and one that goes on above it, whichever way the log is sorted. */
 
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { explainText } from '../../../src/doctor/explain-text.ts';
 
-type Row = string | { level: string; msg: string; error?: string };
+type Row = string | { level: string; msg: string; error?: string; name?: string };
 
 const START: Row[] = [
   { level: 'info', msg: 'Running: ' },
@@ -66,4 +66,32 @@ it.each([
   ['the clock was set back', [...formatLog(SERVES.slice(1), 'pi1', 3600), ...formatLog(LACKS_FILE, 'pi1')]],
 ])('keeps a failed start if %s', (_, texts) => {
   expect(explainText(texts.join('\n')).diagnosis.findings[0]?.id).toBe('file-missing');
+});
+
+/** As from `docker logs`: only the member's starts have its name. */
+function formatNameless(...runs: [member: string, rows: Row[]][]): string {
+  const rows = runs.flatMap(([name, run]) =>
+    run.map((row) => (typeof row === 'object' && row === START[1] ? { ...row, name } : row)),
+  );
+  return rows.map((row, index) => formatRow(row, index).replace(/^.*?]: /, '')).join('\n');
+}
+
+describe.each([
+  ['file-missing', LACKS_FILE],
+  ['database-damaged', PANICS],
+])('in a log without host names, %s', (id, crash) => {
+  const findFirst = (...runs: [string, Row[]][]) => explainText(formatNameless(...runs)).diagnosis.findings[0]?.id;
+  const works = [...SERVES, REJECTS];
+
+  it('is over once the same member serves', () => {
+    expect(findFirst(['pi1', crash], ['pi1', works])).toBe(findFirst(['pi1', works]));
+    expect(findFirst(['pi1', works])).not.toBe(id);
+  });
+
+  it('goes on if another member serves, or may be the one that does', () => {
+    expect(findFirst(['pi1', crash], ['pi2', works])).toBe(id);
+    expect(findFirst(['pi1', crash.slice(START.length)], ['pi2', works])).toBe(id);
+    expect(findFirst(['pi1', crash], ['pi2', works.slice(START.length)])).toBe(id);
+    expect(findFirst(['pi1', crash], ['pi1', works], ['pi1', crash])).toBe(id);
+  });
 });
