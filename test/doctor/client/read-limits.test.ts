@@ -71,6 +71,13 @@ it('judges no command without the variables of its container', () => {
   expect(listUrls(MAX_READ.containers)).toEqual([]);
 });
 
+it('does not count an application’s own services as containers', () => {
+  const routes = rows(MAX_READ.containers + 20, (index) => `  - { name: s${index}, path: /s${index} }`);
+  const text = `etcd:\n  endpoints:\n    - https://10.0.0.1:2379\nservices:\n${routes}`;
+  const { configs } = readClientText(text, { fileName: '/srv/gateway.yaml' });
+  expect(configs.map(({ endpoints }) => endpoints[0]?.url)).toEqual(['https://10.0.0.1:2379']);
+});
+
 it('does not count the variables of a Compose file as connections', () => {
   const variables = rows(30, (index) => `      V${index}: x`);
   const others = rows(40, (index) => `  a${index}:\n    image: a\n    environment:\n${variables}`);

@@ -279,10 +279,12 @@ function readService(source: Source, root: YamlNode, node: YamlNode): ManifestCo
 export const listContainers = parseOnce((source): ManifestContainer[] => {
   if (!/\b(?:containers|services)"?:/.test(source.text)) return [];
   const { nodes, roots } = readYaml(source);
-  const list = (parents: YamlNode[], key: string) =>
+  const list = (parents: YamlNode[], key: string, isContainer = (_: YamlNode) => true) =>
     takeFirst(
       source,
-      parents.flatMap((parent) => listItems(parent, key).map((node) => ({ parent, node }))),
+      parents.flatMap((parent) =>
+        listItems(parent, key).flatMap((node) => (isContainer(node) ? { parent, node } : [])),
+      ),
       'containers',
     );
   const isServiceSetting = ({ key }: YamlNode) => /^(?:image|build|extends|environment|env_file|command)$/.test(key);
@@ -290,8 +292,8 @@ export const listContainers = parseOnce((source): ManifestContainer[] => {
     ...[...list(nodes, 'containers'), ...list(nodes, 'initContainers')].map(({ parent, node }) =>
       readPodContainer(source, parent, node),
     ),
-    ...list(roots, 'services')
-      .filter(({ node }) => node.children.some(isServiceSetting))
-      .map(({ parent, node }) => readService(source, parent, node)),
+    ...list(roots, 'services', ({ children }) => children.some(isServiceSetting)).map(({ parent, node }) =>
+      readService(source, parent, node),
+    ),
   ];
 });
