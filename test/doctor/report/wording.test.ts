@@ -160,6 +160,11 @@ describe('a saved cluster with an automatic fix', () => {
     `);
   });
 
+  it('offers to correct permissions, not certificates, for a file that etcd may not read', async () => {
+    const answer = await inspect(({ pi2 }) => void Object.assign(pi2, { startCheckDenied: 'mode 600' }));
+    expect(answer).toMatch(/Fix: .*permissions on pi2/);
+  });
+
   it('offers the fix before manual steps that may still be needed', async () => {
     const answer = await inspect(({ evidence, pi2 }) => down(evidence, pi2, 0));
     expect(answer).toMatch(/Fix: Correct whatever differs .*\n {2}Or manually: On that host/);
