@@ -50,6 +50,7 @@ describe('new addresses', { timeout: 400_000 }, () => {
     const report = await run(lab, ['doctor', 'homelab'], 5);
     // From here on both keys are known at their new addresses, and only the members' names tell the hosts apart.
     const [move = []] = listPrinted(report);
+    expect(move.slice(0, 2), report).toEqual(['member', 'update']);
     await run(lab, [...move, '--dry-run'], 2);
     const { findings } = JSON.parse((await lab.run(['doctor', 'homelab', '--json'], { env })).stdout);
     expect(findings).toMatchObject([{ id: 'peer-unreachable', hosts: ['pi1', 'pi2'] }, { id: 'former-address' }]);
