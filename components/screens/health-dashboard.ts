@@ -5,6 +5,7 @@ import { flatten } from '../../src/base/nested.ts';
 import { nameProgram } from '../../src/base/program-name.ts';
 import type { ClusterHealth, HealthSource, MemberHealth } from '../../src/health/types.ts';
 import { countDaysLeft, isExpiryNear, isShortLived } from '../../src/pki/expiry.ts';
+import { NOT_SET_UP } from '../../src/plan/timer-result.ts';
 import { CLIENT_TITLES, listConnected } from '../../src/profile/consumers.ts';
 import { findService } from '../../src/profile/notify-services.ts';
 import type { Profile } from '../../src/profile/schema.ts';
@@ -197,8 +198,11 @@ function renderExpiry(days: number, isShort: boolean | undefined): Part {
 
 /** Names the members on which a job fails. Their warnings give the reason. */
 function renderFailure({ members }: ClusterHealth, field: keyof MemberHealth & `${string}Failure`): Part {
-  const names = members.filter((member) => member[field] !== undefined).map(({ name }) => name);
-  return names.length > 0 ? warn(t`▲ failing on ${names.join(', ')}`) : undefined;
+  const failing = members.filter((member) => member[field] !== undefined);
+  if (failing.length === 0) return undefined;
+  const names = failing.map(({ name }) => name).join(', ');
+  const isMissing = failing.every((member) => member[field] === NOT_SET_UP);
+  return warn(isMissing ? t`▲ not set up on ${names}` : t`▲ failing on ${names}`);
 }
 
 /** How long ago a task, such as "snapshot", last succeeded. */

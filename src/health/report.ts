@@ -71,7 +71,9 @@ export async function buildHealthReport(
 ): Promise<ClusterHealth> {
   const { expected, replayCommand, hasLimitedClients } = options;
   const lacksLimits = hasLimitedClients && usesAuth === false;
-  const canReplay = replayCommand !== undefined && unfinished.length === 0;
+  // A replay refuses to run beside another operation, or while a host is off.
+  const isBusy = unfinished.length > 0 || running !== undefined;
+  const canReplay = replayCommand !== undefined && !isBusy && samples.every(({ failedAt }) => failedAt === undefined);
   const unapplied = [
     ...(lacksLimits ? [t`Client access limits are disabled: every client can read and write all keys.`] : []),
     ...features.flatMap(({ notSetUp }) => notSetUp ?? []),

@@ -5,6 +5,7 @@ import { HealthPane } from '../../components/screens/health-pane.tsx';
 import { HOUR_MS } from '../../src/base/time.ts';
 import { CLUSTER_MENU } from '../../src/commands/app/cluster-menu.ts';
 import type { HealthSource, RenewalStatus } from '../../src/health/types.ts';
+import { NOT_SET_UP } from '../../src/plan/timer-result.ts';
 import { parseProfile } from '../../src/profile/parse.ts';
 import { fakeHealth, fakeMember, livingSource } from '../terminal/fixtures/health.ts';
 import { openCluster } from './cluster-page.ts';
@@ -73,6 +74,8 @@ test('shows when backups and alerts last worked, and where they fail', async () 
   expect(pane.text()).not.toContain('private-topic');
   notifyFailure = 'The server refused the login.';
   await pane.shows('▲ failing on pi1');
+  notifyFailure = NOT_SET_UP;
+  await pane.shows('▲ not set up on pi1');
 });
 
 test('lists changes as events, and a warning that comes and goes only once', async () => {

@@ -64,6 +64,11 @@ it('gives one command for all hosts that lack the backups, and none once they ha
   hosts.pi1.answer = () => ({ stdout: '' });
   hosts.pi2.answer = () => ({ stdout: '' });
   expect(await listAdvice()).toEqual([expect.stringMatching(/pi1 and pi2.*: etcd-wizard replay \S*lab\.yaml$/)]);
+  // The replay would be refused if that member's host is off.
+  for (const isDown of [true, false]) {
+    etcd.members[1].isDown = isDown;
+    expect(await listAdvice()).toHaveLength(isDown ? 0 : 1);
+  }
   hosts.pi1.answer = saved;
   hosts.pi2.answer = saved;
   expect(await listAdvice()).toEqual([]);

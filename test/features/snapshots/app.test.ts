@@ -46,7 +46,7 @@ it('the menu offers the present place of the copies, and checks what is typed', 
     cluster,
     ['backups', 'copy off-site', '<', 'copy off-site', 'nowhere', 'restore', '<', 'restore', 'none.db', '<'],
     'The hosts copy their snapshots to /mnt/disk. Enter "none" to stop. Destination? [/mnt/disk]',
-    'pi1: Not set up yet; apply the settings (replay).',
+    'Backups are not set up on pi1.',
     '--copy-to: expected ssh://USER@HOST/FOLDER',
     '~/none.db cannot be restored.',
   );

@@ -1,5 +1,6 @@
 /** Whether backups are on and when the last one ran, for the Backups page and the plain-text menu. */
 
+import { compact } from 'es-toolkit/array/compact';
 import { upperFirst } from 'es-toolkit/string/upperFirst';
 import type { BackupFact } from '../../../../components/features/snapshots/actions.ts';
 import { formatRelativeTime } from '../../../base/format.ts';
@@ -16,14 +17,15 @@ export async function readLastBackup(io: CommandIo, name: string): Promise<Backu
   const tunnels = new SshTunnels(io, profile);
   const check = createSnapshotCheck(profile, profile.snapshots, tunnels);
   // Closing is not awaited: a host that is off would delay the answer until its connection times out.
-  const { successes = [], failures = [], warnings = [], unchecked } = await check().finally(() => void tunnels.close());
+  const health = await check().finally(() => void tunnels.close());
+  const { successes = [], failures = [], warnings = [], notSetUp, unchecked } = health;
   const facts: BackupFact[] = [
     ...successes.map(({ field, at }): BackupFact => {
       const when = formatRelativeTime(at, Date.now());
       return ['ok', field === 'copy' ? t`Last off-site copy: ${when}.` : t`Last backup: ${when}.`];
     }),
-    ...failures.map(({ member, why }): BackupFact => ['warn', `${member}: ${why}`]),
-    ...[...warnings, ...(unchecked ? [unchecked] : [])].map((text): BackupFact => ['warn', upperFirst(text)]),
+    ...failures.filter(({ text }) => text).map(({ member, why }): BackupFact => ['warn', `${member}: ${why}`]),
+    ...compact([notSetUp, ...warnings, unchecked]).map((text): BackupFact => ['warn', upperFirst(text)]),
   ];
   if (successes.length === 0 && failures.length > 0)
     return [['warn', t`No host has reported a backup yet.`, 'no-backups'], ...facts];
