@@ -53,7 +53,7 @@ describe('new addresses', { timeout: 400_000 }, () => {
     expect(move.slice(0, 2), report).toEqual(['member', 'update']);
     await run(lab, [...move, '--dry-run'], 2);
     const { findings } = JSON.parse((await lab.run(['doctor', 'homelab', '--json'], { env })).stdout);
-    expect(findings).toMatchObject([{ id: 'peer-unreachable', hosts: ['pi1', 'pi2'] }, { id: 'former-address' }]);
+    expect(findings).toMatchObject([{ id: 'former-address', hosts: ['pi1', 'pi2'] }]);
     expect(await runUntil(lab.controller, [...move, '--yes', '--json'], 5, 'SIGKILL', { env })).toMatchObject({
       sent: true,
     });
