@@ -160,6 +160,9 @@ const areBothSilent = (to: string, { dials }: Evidence): boolean =>
 export const isHung = (member: MemberEvidence, evidence: Evidence): boolean =>
   isRunning(member) && areBothSilent(member.name, evidence);
 
+/** The processes are listed before the ports are dialed, so such a member's etcd may run by then. */
+const isStarting = ({ notRunning }: MemberEvidence): boolean => /^activating \(start/.test(notRunning?.said ?? '');
+
 /** If etcd runs behind a silent port, it is waiting for a quorum, which is only a symptom. */
 function checkSilentPort(dial: DialEvidence, member: MemberEvidence | undefined, evidence: Evidence): Verdict[] {
   const { to, url } = dial;
@@ -167,12 +170,13 @@ function checkSilentPort(dial: DialEvidence, member: MemberEvidence | undefined,
   const mayWaitForPeers = member !== undefined && hasPeers(evidence, member);
   const isProcessHung = areBothSilent(to, evidence);
   const verdicts: Verdict[] = [];
-  if (member !== undefined && isRunning(member) && mayWaitForPeers)
+  const hasJustStarted = member !== undefined && isStarting(member);
+  if (member !== undefined && (isRunning(member) || hasJustStarted) && mayWaitForPeers)
     verdicts.push({
       id: 'publish-timeout',
       text: t`${url} never responds, although etcd is running: it is waiting for the other members.`,
     });
-  if (isServing && mayWaitForPeers && !isProcessHung) return verdicts;
+  if ((isServing || hasJustStarted) && mayWaitForPeers && !isProcessHung) return verdicts;
   const detail = isProcessHung ? t`like ${to}’s other port: the process is hung` : t`although ${to} is the only member`;
   const isProcessStateKnown = member !== undefined && (member.notRunning !== undefined || isRunning(member));
   verdicts.push({

@@ -5,7 +5,8 @@ import { explainText } from '../../../src/doctor/explain-text.ts';
 import { parsePaste } from '../../../src/doctor/log/lines.ts';
 import { inspect } from '../repair/plans.ts';
 import { printAnswer } from '../short-answer.ts';
-import { broken, down, set } from './break.ts';
+import { broken, down, redial, set } from './break.ts';
+import { TO_PI2 } from './changes.ts';
 
 it.each([
   ['flag-value', 'invalid value "5s" for flag -election-timeout: parse error'],
@@ -42,6 +43,19 @@ it('puts a member’s crash before a timeout that another member logged earlier'
   const ids = diagnose(evidence, CATALOGUE).findings.map(({ id }) => id);
   expect(ids).toContain('silent-port');
   expect(ids[0]).toBe('database-damaged');
+});
+
+it.each([
+  ['activating (start)', false],
+  ['activating (start-pre)', false],
+  ['inactive (dead)', true],
+])('blames the silent client port of a member that was %s: %s', async (said, isBlamed) => {
+  const evidence = await broken(({ evidence, pi2 }) => {
+    down(evidence, pi2);
+    pi2.notRunning = { manager: 'systemd: etcd.service', said };
+    redial(evidence, TO_PI2, { stage: 'tls', plain: 'silent', code: 'ETIMEDOUT' });
+  });
+  expect(diagnose(evidence, CATALOGUE).findings.some(({ id }) => id === 'silent-port')).toBe(isBlamed);
 });
 
 const serves = (time: string) =>
