@@ -1,6 +1,7 @@
 /** More firewalls and more ways for addresses to change. */
 
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import type { Finding } from '../../src/doctor/types.ts';
 import {
   build,
   env,
@@ -53,7 +54,9 @@ describe('new addresses', { timeout: 400_000 }, () => {
     expect(move.slice(0, 2), report).toEqual(['member', 'update']);
     await run(lab, [...move, '--dry-run'], 2);
     const { findings } = JSON.parse((await lab.run(['doctor', 'homelab', '--json'], { env })).stdout);
-    expect(findings).toMatchObject([{ id: 'former-address', hosts: ['pi1', 'pi2'] }]);
+    // pi3 may still be in its start check, which is reported as a consequence.
+    const causes = (findings as Finding[]).filter(({ under }) => under === undefined);
+    expect(causes).toMatchObject([{ id: 'former-address', hosts: ['pi1', 'pi2'] }]);
     expect(await runUntil(lab.controller, [...move, '--yes', '--json'], 5, 'SIGKILL', { env })).toMatchObject({
       sent: true,
     });

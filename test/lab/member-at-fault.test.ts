@@ -94,7 +94,7 @@ ${variables.map((each) => `      - ETCD_${each}\n`).join('')}`;
 });
 
 describe('a container whose settings decide what an address does', () => {
-  afterEach(() => host.sh(REMOVE_ALL));
+  afterEach(() => host.sh('docker rm -f store'));
   const start = (options: string, flags: string) =>
     host.sh(
       `docker rm -f store; docker network create app; docker run -d --name store --network app -v data:/data ${options} ${IMAGE} etcd --data-dir=/data ${flags}`,

@@ -109,10 +109,7 @@ export const nameThroughGateway: Build = async (site) => {
 // The reporter starts etcd in a shell; here it is a unit. The error is a screenshot, so the remote command is assumed.
 export const defaultListener: Build = async (site) => {
   const [member, host] = [site.host(0), site.host(1)];
-  const start = async (...flags: string[]) => {
-    await startService(member, ['--data-dir=/var/lib/etcd', ...flags]);
-    await member.sh('systemctl restart etcd');
-  };
+  const start = (...flags: string[]) => startService(member, ['--data-dir=/var/lib/etcd', ...flags]);
   await addAccount(member);
   await start();
   await waitFor('a local write', async () => (await member.exec('etcdctl put x y')).code === 0, 60_000, 500);
@@ -122,6 +119,7 @@ export const defaultListener: Build = async (site) => {
     ...(await failCommand(site.lab, { host, account: 'root', name: 'etcdctl', line, symptom, success: /^OK$/m })),
     async solve() {
       await start('--listen-client-urls=http://0.0.0.0:2379', '--advertise-client-urls=http://0.0.0.0:2379');
+      await member.sh('systemctl restart etcd');
       return undefined;
     },
   };
