@@ -59,7 +59,9 @@ export function planHostFiles(cluster: ClusterView, view: HostView): HostFiles {
   const folders = isCertificatesOnly ? [] : [...planFolders(view), ...planFolderModes(view)];
   const modeChanges = isCertificatesOnly
     ? []
-    : planFileModes(view).filter(({ path }) => textFiles.every((file) => file.path !== path));
+    : [...planFileModes(view), ...compareListOwnership(view)].filter(({ path }) =>
+        textFiles.every((file) => file.path !== path),
+      );
   const enable = !isCertificatesOnly && needsEnabling(view);
   const files = [...certificates.files, ...textFiles, ...modeChanges];
   const lacksClusterSetup = !view.hasClusterFiles || view.originalSetup !== undefined;
@@ -149,6 +151,13 @@ function compareText({ facts, layout }: HostView, { path, text, owned }: Rendere
       { path, content, ...owned, change: 'replace', before: text, reason: t`another version is waiting to be started` },
     ];
   return compareMode(fact, path, content, owned);
+}
+
+/** Whoever owns the revocation list can take a revocation back. A change of owner or mode writes no content. */
+function compareListOwnership({ facts, layout }: HostView): FileChange[] {
+  const fact = facts.files[layout.revocations];
+  if (fact?.kind !== 'file' || fact.unreadable || layout.kind === 'embedded') return [];
+  return compareMode(fact, layout.revocations, { kind: 'text', text: '' }, layout.conf);
 }
 
 function compareMode(fact: FileFact, path: string, content: Content, owned: Ownership): FileChange[] {

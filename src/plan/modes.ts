@@ -88,11 +88,10 @@ function listOtherRules(layout: Layout): Rules {
   ];
 }
 
-/** The files whose contents the plan does not compare as text. */
-function listFileRules({ kind, revocations, conf }: Layout): Rules {
+/** The wizard's own files, whose contents the plan does not compare as text. */
+function listFileRules({ kind }: Layout): Rules {
   if (kind === 'embedded') return [];
   return [
-    [revocations, exactly(conf.mode)],
     [RECORD_FILE, atMost(0o644)],
     [getChecksumFile(CURRENT), atMost(0o644)],
     ...PROGRAMS.map((program): Rules[number] => [getLinkTarget(program), exactly(0o755)]),

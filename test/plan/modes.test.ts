@@ -48,6 +48,16 @@ describe('a replay', () => {
     expect(plan(path, fact)).toEqual([]);
   });
 
+  it.each([
+    ['pi', [{ path: '/etc/etcd/revoked.crl', change: 'mode', owner: 'root', group: 'root' }]],
+    ['root', []],
+  ])('leaves the revocation list to root if %s owns it', (owner, changes) => {
+    const world = healthyWorld();
+    Object.assign(factsOf(world, 'pi2').files['/etc/etcd/revoked.crl'] ?? expect.fail(), { owner });
+    const { actions } = planCluster(world.input);
+    expect(actions.flatMap((action) => (action.kind === 'files' ? action.files : action.id))).toMatchObject(changes);
+  });
+
   it('opens no parent that is the user’s', () => {
     expect(plan('/srv/private', { mode: 0o700 }, withData('/srv/private/etcd'))).toEqual([]);
   });
