@@ -418,6 +418,7 @@ export const REPORT_SETS: Record<string, Report[]> = {
       source: 'etcd-io/etcd#12146',
       title: 'etcdctl on another host dials an etcd that has its default listener',
       replay: pasteInTerminal(connections.defaultListener),
+      knownLimit: 'No repair opens a port that asks for no client certificate. The doctor names the flags.',
     },
   ],
 };
