@@ -51,11 +51,11 @@ describe('a replay', () => {
   it.each([
     ['pi', [{ path: '/etc/etcd/revoked.crl', change: 'mode', owner: 'root', group: 'root' }]],
     ['root', []],
-  ])('leaves the revocation list to root if %s owns it', (owner, changes) => {
+  ])('leaves the revocation list to root if %s owns it', (owner, files) => {
     const world = healthyWorld();
     Object.assign(factsOf(world, 'pi2').files['/etc/etcd/revoked.crl'] ?? expect.fail(), { owner });
     const { actions } = planCluster(world.input);
-    expect(actions.flatMap((action) => (action.kind === 'files' ? action.files : action.id))).toMatchObject(changes);
+    expect(actions).toMatchObject(files.map((file) => ({ kind: 'files', host: 'pi2', files: [file] })));
   });
 
   it('opens no parent that is the user’s', () => {

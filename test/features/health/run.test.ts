@@ -66,7 +66,7 @@ it('gives one command for all hosts that lack the backups, and none once they ha
   expect(await listAdvice()).toEqual([expect.stringMatching(/pi1 and pi2.*: etcd-wizard replay \S*lab\.yaml$/)]);
   // The replay would be refused if that member's host is off.
   for (const isDown of [true, false]) {
-    etcd.members[1].isDown = isDown;
+    for (const member of etcd.members.slice(1)) member.isDown = isDown;
     expect(await listAdvice()).toHaveLength(isDown ? 0 : 1);
   }
   hosts.pi1.answer = saved;
