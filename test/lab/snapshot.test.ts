@@ -120,7 +120,9 @@ describe('snapshot', () => {
     expect(actionsOf(restored).length).toBeGreaterThan(0);
     expect(await keys()).toHaveLength(20);
     expect(await lab.host(0).sh('ls /var/lib/etcd')).toMatch(/homelab\.before-/);
-    for (const host of lab.hosts.slice(0, 2)) expect(await host.journal('etcd')).not.toContain('transfer failed');
+    // A leader that knows its follower to be gone fails the transfer at once, with another error.
+    for (const host of lab.hosts.slice(0, 2))
+      expect(await host.journal('etcd')).not.toContain('leader transfer took too long');
     expect(await lab.host(0).sh('ls /var/lib/log')).toMatch(/^wal\nwal\.before-/);
     expect(await lab.run(['plan', 'homelab'])).toMatchObject({ code: 0 });
   }, 300_000);
