@@ -4,8 +4,8 @@ import { startLongestFirst } from './scripts/test/sequencer.mjs';
 
 /** The files of CI that take more than a minute. */
 const LONG =
-  `life-cycle hand-built client-repair released-changes losses patroni-restore stacked neglect doctor-fix connect theft
-  pane-events ca-existing rescue missing-disk layouts-containers members doctor first-evening access endings after-restart`
+  `life-cycle hand-built losses start-check connect released-changes client-repair missing-disk patroni-restore doctor rescue
+  layouts-containers pane-events members first-evening doctor-fix snapshot stacked endings access after-restart ca-existing`
     .split(/\s+/)
     .map((name) => `/${name}.test.ts`);
 
