@@ -26,11 +26,11 @@ export const reportAssumptions = ({ assumptions }: ClientSummary): ReportSection
     ? [text(t`Based on ${assumptions.length} assumptions about these settings.`)]
     : assumptions.map((each) => text(each));
 
-function reportVerdict(client: ClientSummary, { result, isServed }: Verdict): ReportSection {
+function reportVerdict(client: ClientSummary, { result, isServed }: Verdict, gaps: string[]): ReportSection {
   const { name, isGuessed } = client;
   const passed = formatCount(listChecks(client, 'passed').length, 'check');
   // For an unknown program (`other`), the doctor has only guessed the names of the settings, so success is not certain.
-  const mark = client.id === 'other' ? 'unknown' : 'ok';
+  const mark = client.id === 'other' || gaps.length > 0 ? 'unknown' : 'ok';
   // `isGuessed` also covers a library in source code. Such a client never gets the result `works`, so one request that
   // succeeded (`isServed`) is enough here.
   if (isGuessed && isServed) return head(mark, t`These settings connect. Run your program to confirm that it works.`);
@@ -38,13 +38,13 @@ function reportVerdict(client: ClientSummary, { result, isServed }: Verdict): Re
   return head('ok', t`${name}’s settings work: ${passed} passed.`);
 }
 
-export function reportWorkingClient(client: ClientSummary, verdict: Verdict): ReportSection[] {
+export function reportWorkingClient(client: ClientSummary, verdict: Verdict, gaps: string[]): ReportSection[] {
   const { endpoints, allowedKey } = client;
-  if (endpoints.length === 0) return [reportVerdict(client, verdict)];
+  if (endpoints.length === 0) return [reportVerdict(client, verdict, gaps)];
   const targets = formatSome(endpoints);
   const limit = t`Its etcd user may use only some keys. The doctor read "${allowedKey}", and did not try the client’s own keys.`;
   return [
-    reportVerdict(client, verdict),
+    reportVerdict(client, verdict, gaps),
     text(`${describeContext(client)} ${t`Endpoints: ${targets}.`}`),
     ...(allowedKey === undefined ? [] : [text(limit)]),
   ];

@@ -15,7 +15,7 @@ import { command, head, type ReportInput, type ReportSection, text } from './sec
 export function reportNothingFound(input: ReportInput): ReportSection[] {
   const { evidence, diagnosis } = input;
   const verdict = decideVerdict(input);
-  if (diagnosis.client !== undefined) return reportWorkingClient(diagnosis.client, verdict);
+  if (diagnosis.client !== undefined) return reportWorkingClient(diagnosis.client, verdict, diagnosis.gaps);
   const isPastedText = evidence.source === 'lines';
   if (isPastedText) return [reportHarmlessLog(input)];
   if (isUnseen(verdict, 'etcd')) return reportNoEtcd(input);

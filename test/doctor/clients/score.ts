@@ -49,7 +49,7 @@ export async function diagnose(args: string[], subject: Case, input?: string) {
   const { findings = [] } = document;
   const listed = findings.map(({ id, certainty }) => `${id} (${certainty})`).join(', ');
   const got = listed || (code === 0 ? 'nothing' : `exit ${code} ${(err || out).trim().slice(0, 200)}`);
-  // A library is never said to work, because the doctor does not run it. "These files and endpoints connect" is an all-clear.
+  // A library is never said to work, because the doctor does not run it. "✓ These settings connect" is an all-clear.
   const connects = document.client?.isGuessed && document.verdict?.isServed && document.gaps?.length === 0;
   const verdict = connects ? 'works' : document.client?.verdict;
   return { code, findings, verdict, repairCommand: document.repairCommand, got };

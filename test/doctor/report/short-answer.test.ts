@@ -74,6 +74,16 @@ describe('the answer for a client', () => {
     `);
   });
 
+  it.each([
+    ['✓', []],
+    ['?', ['This client fails on Node.js 25 and later.']],
+  ])('marks a library whose request succeeded with %s if its gaps are %j', (mark, gaps) => {
+    const checks: ClientSummary['checks'] = [{ id: 'request', title: 'A request succeeds', state: 'passed' }];
+    const library: ClientSummary = { ...client, id: 'node-etcd3', isGuessed: true, verdict: 'unchecked', checks };
+    const diagnosis = { findings: [], harmless: [], unknown: { lines: [], gather: [] }, gaps, client: library };
+    expect(printAnswer({ evidence: { ...EMPTY_EVIDENCE, source: 'endpoints' }, diagnosis })[0]).toBe(mark);
+  });
+
   it('leaves a long list of edits to the full report, instead of showing some', () => {
     const edits = [...'abcdefgh'].map((name) => ({ line: 9, text: `    ${name}: true` }));
     const text = show([{ ...finding, fix: { ...finding.fix, edits } }], []);
