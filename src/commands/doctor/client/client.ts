@@ -237,13 +237,12 @@ async function testSettings(
   const readOptions = { fileName: file, environment, shell };
   const { configs, problem, texts } = await readClient(host, text, readOptions);
   const input = cleanLine(problem?.file ?? file ?? t`the input`);
-  if (problem?.line === 0) throw new WizardError('bad-input', t`Cannot read ${input}.`, { why: problem.message });
+  const tooLarge = { why: problem?.message, next: [t`Check a copy that contains only the failing connection.`] };
+  if (problem?.line === 0) throw new WizardError('bad-input', t`Cannot read ${input}.`, tooLarge);
   if (problem !== undefined)
     throw new WizardError('bad-input', t`Line ${problem.line} of ${input} is not usable.`, { why: problem.message });
-  if (hasTooManyEndpoints(configs))
-    throw new WizardError('bad-input', t`Found more than ${MAX_COUNT.clientEndpoints} etcd endpoints in ${input}.`, {
-      why: t`Check a copy that contains only the failing connection.`,
-    });
+  const tooMany = t`Found more than ${MAX_COUNT.clientEndpoints} etcd endpoints in ${input}.`;
+  if (hasTooManyEndpoints(configs)) throw new WizardError('bad-input', tooMany, tooLarge);
   const cluster = await findSavedCluster(io, configs, profile);
   const check = { host: host.name ?? THIS_COMPUTER, check: t`client files and connections` };
   const timeoutSignal = createHostTimeout(options.timeout * 1000);

@@ -192,6 +192,14 @@ describe.skipIf(binaries === undefined || MISSING !== undefined)('doctor --clien
     expect({ code, stderr }).toEqual({ code: 65, stderr: expect.stringMatching(reason) });
   });
 
+  it('gives a next step for a file beyond a limit', async () => {
+    const services = Array.from({ length: 101 }, (_, index) => `  a${index}: { image: a }\n`);
+    const input = `services:\n${services.join('')}`;
+    const { code, stdout } = await home.run(['doctor', '--client', '-', '--json'], { input });
+    expect(code).toBe(65);
+    expect(JSON.parse(stdout).error).toMatchObject({ code: 'bad-input', next: [expect.any(String)] });
+  });
+
   it.each(shells())('leaves keys that stand in a configuration on their host under $name', async (shell) => {
     const key = readFileSync(own('client-key.pem'), 'utf8');
     const encoded = Buffer.from(key).toString('base64');
