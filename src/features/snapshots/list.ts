@@ -11,6 +11,7 @@ import { formatJsonLine } from '../../frontends/headless.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { createInteraction } from '../../frontends/run.ts';
 import { formatError, formatTable } from '../../frontends/text.ts';
+import { NOT_SET_UP } from '../../plan/timer-result.ts';
 import { getSchedule } from '../../profile/snapshots-schema.ts';
 import { openProfile } from '../../profile/store.ts';
 import { loadSecretFiles } from '../../runner/converge.ts';
@@ -47,6 +48,11 @@ export async function listSnapshots(given: CommandIo, reference: string, options
   } else {
     printBackups(io, backups, reference);
     printProblems(io, found, getSchedule(profile)?.copies?.to);
+    // A replay refuses to run while a host is off.
+    if (hosts.some(({ problem }) => problem === NOT_SET_UP) && !hosts.some(({ isUnread }) => isUnread)) {
+      io.err(t`To set up the backups:`);
+      io.err(`  etcd-wizard replay ${quote(reference)}`);
+    }
     if (!profile.snapshots) throw createUnscheduledError(profile.name, reference);
   }
   return copies?.error !== undefined || hosts.some(({ isUnread }) => isUnread) ? EXIT.unknown : EXIT.ok;

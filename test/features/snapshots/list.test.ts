@@ -35,6 +35,16 @@ it('says why a host has no snapshot, and exits with 6 if one cannot be asked', a
   await cluster.expectRun(`${LIST} --json`, 6, '{"host":"pi1","problem":"Not set up yet');
 });
 
+it('prints the replay that sets up missing backups, unless a host is off', async () => {
+  const REPLAY = 'etcd-wizard replay ./lab.yaml';
+  await cluster.configure('snapshots: { every: 1d, keep: 3 }');
+  expect(await cluster.expectRun(LIST, 0, [])).not.toContain(REPLAY);
+  pi1.answer = () => ({});
+  await cluster.expectRun(LIST, 0, REPLAY);
+  pi2.refusesLogins = true;
+  expect(await cluster.expectRun(LIST, 6, [])).not.toContain(REPLAY);
+});
+
 it('shows the copies elsewhere through the first host that reads them', async () => {
   const nameCopy = (index: number) =>
     `lab-pi1-20261${Math.floor(index / 20)}${10 + (index % 20)}T143000Z-r${index}-0123456789ab.db`;

@@ -6,7 +6,6 @@ import { formatList } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
 import { GRACE } from '../../../etcd/host-timers.ts';
 import { formatMoment } from '../../../etcd/snapshot-file.ts';
-import { NOT_SET_UP } from '../../../plan/timer-result.ts';
 import { getSnapshotInterval, type SnapshotSettings } from '../../../profile/snapshots-schema.ts';
 
 /** The result of a host's last attempt to copy. */
@@ -57,7 +56,6 @@ export function findCopyFailure(
 ): string | undefined {
   const to = settings.copies?.to ?? '';
   const allResults = [...results.values()];
-  if (allResults.length === 0) return NOT_SET_UP;
   if (allResults.every(({ state }) => state === 'absent'))
     return allResults.length < hostCount ? undefined : t`No host has a separate disk mounted at ${to}.`;
   const newest = findNewestCopy(allResults);

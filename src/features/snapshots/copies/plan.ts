@@ -72,8 +72,7 @@ export const checkHostCopies: Check = ({ input, hosts, profileArg }) => {
       return result === undefined || result.state === 'unready' ? [] : [[name, result] as const];
     }),
   );
-  const why =
-    results.size === 0 ? undefined : findCopyFailure(results, snapshots, input.now, input.profile.hosts.length);
+  const why = findCopyFailure(results, snapshots, input.now, input.profile.hosts.length);
   if (why === undefined) return [];
   return warn('copies-failed', hosts, {
     what: t`No snapshot has been copied to ${to} recently.`,

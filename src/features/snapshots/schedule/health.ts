@@ -31,9 +31,12 @@ export function createSnapshotCheck(
       }),
     );
     // Copies begin after a snapshot. Until a host can take one, its own failure says what to do.
-    const canCopy = copies.size > 0 || failures.size < results.size;
-    const copyFailure =
-      settings.copies && canCopy && findCopyFailure(copies, settings, Date.now(), profile.hosts.length);
+    const lacksCopies = settings.copies !== undefined && copies.size === 0 && failures.size < results.size;
+    const copyFailure = settings.copies && findCopyFailure(copies, settings, Date.now(), profile.hosts.length);
+    const notSetUp = [
+      ...(missing.length > 0 ? [t`Backups are not set up on ${formatList(missing)}.`] : []),
+      ...(lacksCopies ? [t`Off-site copies are not set up.`] : []),
+    ];
     return {
       failures: [...failures].map(([member, why]) => ({
         member,
@@ -41,7 +44,7 @@ export function createSnapshotCheck(
         why,
         ...(!missing.includes(member) && { text: t`its host is not taking snapshots. ${why}` }),
       })),
-      ...(missing.length > 0 && { notSetUp: t`Backups are not set up on ${formatList(missing)}.` }),
+      ...(notSetUp.length > 0 && { notSetUp: notSetUp.join(' ') }),
       successes: [...describeSave(lastAt), ...describeCopy(findNewestCopy(copies.values()))],
       unchecked: uncheckedReason && t`could not check whether the hosts take snapshots: ${uncheckedReason}`,
       warnings: copyFailure ? [t`no recent off-site copy. ${copyFailure}`] : [],

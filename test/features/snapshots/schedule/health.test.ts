@@ -37,8 +37,12 @@ it('health reports hosts that save or copy no snapshots', async () => {
 
 it('health asks for the setup of copies only if a host can take snapshots', async () => {
   const away = 'unready 1 The disk is away\n';
-  expect(await check({ pi1: away })).toMatchObject({ failures: [{ member: 'pi1' }], warnings: [] });
-  expect((await check({ pi1: away, pi2: saved(0) })).warnings).toHaveLength(1);
+  const blocked = await check({ pi1: away });
+  expect(blocked).toMatchObject({ failures: [{ member: 'pi1' }], warnings: [] });
+  expect(blocked.notSetUp).toBeUndefined();
+  // The health report adds the replay command to `notSetUp`.
+  expect(await check({ pi1: away, pi2: saved(0) })).toMatchObject({ notSetUp: expect.any(String), warnings: [] });
+  expect((await check({ pi1: away, pi2: saved(0) + copied('ok', 0) })).notSetUp).toBeUndefined();
 });
 
 it('health says why no host could be asked about snapshots', async () => {
