@@ -42,12 +42,13 @@ const COMPOSE_FILE = /\/(?:docker-)?compose\.ya?ml$/;
  * above. They must name it, because a mounted folder may also hold scripts for the host.
  */
 async function listMountingProjects(host: ClientHost, script: string): Promise<string[]> {
-  const ofContainers = (await host.listContainers())
+  const [containers, above] = await Promise.all([host.listContainers(), host.listFolder(resolve(script, '../..'))]);
+  const ofContainers = containers
     .filter(({ mounts }) => mounts.some(({ hostPath }) => `${script}/`.startsWith(`${hostPath}/`)))
     .flatMap(({ compose }) => compose?.files ?? []);
-  const above = (await host.listFolder(resolve(script, '../..'))).filter((path) => COMPOSE_FILE.test(path));
+  const candidates = uniq([...ofContainers, ...above.filter((path) => COMPOSE_FILE.test(path))]);
   const projects: string[] = [];
-  for (const path of uniq([...ofContainers, ...above]).slice(0, MAX_INSPECTED))
+  for (const path of candidates.slice(0, MAX_INSPECTED))
     if ((await host.readText(path)).text?.includes(basename(script))) projects.push(path);
   return projects;
 }
@@ -65,10 +66,13 @@ async function listEntryFiles(host: ClientHost, file: string): Promise<string[]>
   if (file.startsWith(K3S_CONFIG)) return [`${UNIT_FOLDERS[0]}/k3s.service`];
   if (/\/nginx\/[^/]+$/.test(folder)) return [resolve(folder, '../nginx.conf')];
   const name = `${basename(file, '.env')}.service`;
-  const siblings = (await host.listFolder(folder)).filter(
-    (path) => path !== file && (COMPOSE_FILE.test(path) || basename(path) === name),
-  );
-  if (file.endsWith('.sh')) return uniq([...siblings, ...(await listMountingProjects(host, file))]);
+  const isScript = file.endsWith('.sh');
+  const [paths, projects] = await Promise.all([
+    host.listFolder(folder),
+    isScript ? listMountingProjects(host, file) : [],
+  ]);
+  const siblings = paths.filter((path) => path !== file && (COMPOSE_FILE.test(path) || basename(path) === name));
+  if (isScript) return uniq([...siblings, ...projects]);
   return /\.env$|^\/etc\/(?:default|sysconfig)\//.test(file) ? [...siblings, ...listUnits(name)] : siblings;
 }
 
