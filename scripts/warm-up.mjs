@@ -118,15 +118,25 @@ writeFileSync(
   log,
   'rejected connection from "10.0.0.1:1" (error "remote error: tls: bad certificate", ServerName "")\n',
 );
-const doctor = await run(['doctor', '--explain', log], /certificate/);
-await run(['doctor', profile, '--json'], /"findings":/);
+const explain = await run(['doctor', '--explain', log, '--json'], /"findings":/);
+// On a terminal, the doctor goes on to offer a repair.
+const repair = await run(['doctor', '--explain', log], /certificate/);
+const command = `etcdctl --endpoints=https://127.0.0.1:${clientPort} --cacert=/ca.pem get a`;
+await run(['doctor', '--explain', `${command}\nError: context deadline exceeded`, '--json'], /"findings":/);
+const doctor = await run(['doctor', profile, '--json'], /"findings":/);
+const client = await run(
+  ['doctor', '--client', '/a.sh', '--ssh', `pi@127.0.0.1:${host.address().port}`, '--json'],
+  /"code":/,
+);
 const health = [
   ...(await run(['health', profile, '--once', '--json'], /"state":/)),
   ...(await run(['health', '--endpoints', `http://127.0.0.1:${clientPort}`, '--once', '--json'], /"state":/)),
 ];
 rmSync(home, { recursive: true });
 if (options.includes('--list'))
-  await new Promise((done) => stdout.write(JSON.stringify({ app, doctor, commands, health }), done));
+  await new Promise((done) =>
+    stdout.write(JSON.stringify({ app, explain, repair, doctor, client, commands, health }), done),
+  );
 else {
   for (const [part, script] of scripts) {
     const output = join(folder, `${part}.${process.version}-${process.arch}`);
