@@ -1,7 +1,7 @@
 /** Values that a client's text does not state plainly. */
 
 import { expect, it } from 'vitest';
-import { readClientConfigs } from '../../../src/doctor/client/read/index.ts';
+import { readClientConfigs, readClientText } from '../../../src/doctor/client/read/index.ts';
 
 const withDefault = (name: string, value: string) => `\${${name}:-${value}}`;
 const URL = withDefault('ETCD_URL', 'https://kv1:2379');
@@ -38,4 +38,34 @@ it.each([
   const [config] = readClientConfigs(text, { fileName: '/srv/app.cjs' });
   expect(config?.endpoints).toMatchObject([{ url, expectedName: name }]);
   expect(config?.unchecked ?? []).toHaveLength(gaps);
+});
+
+const python = (call: string, above = '') => `import etcd3\n${above}\nclient = etcd3.client(${call})\n`;
+
+it.each([
+  ['/srv/app.py', python('host=HOST, port=2379')],
+  ['/srv/app.py', python('host=os.environ["ETCD_HOST"], port=2379')],
+  ['/usr/local/bin/app', python('host=settings.HOST')],
+  ['/srv/app.py', python('\n  port=2379,\n  host=args.host\n')],
+  ['/srv/app.js', 'const client = new Etcd3({ hosts: hostList });\n'],
+  ['/srv/play.yml', `- debug:\n    msg: "{{ lookup('community.general.etcd3', 'a', host=etcd_host, port=2379) }}"\n`],
+])('leaves a host that code computes unchecked: %s, %#', (fileName, text) => {
+  const configs = readClientConfigs(text, { fileName });
+  expect(configs).toMatchObject([{ endpoints: [], unchecked: [expect.any(String)] }]);
+  expect(configs[0]?.faults ?? []).toEqual([]);
+});
+
+it('asks for the address if pasted code computes it', () => {
+  expect(readClientText(python('host=HOST, port=2379'))).toMatchObject({ configs: [], problem: { line: 3 } });
+});
+
+it('takes the constant of the same file, and no attribute for a file', () => {
+  const call = 'host=HOST, port=2379, ca_cert=CA, cert_cert=config.cert, cert_key=self.key';
+  const [config] = readClientConfigs(python(call, 'HOST = "kv1"\nCA = "/etc/ca.pem"'), { fileName: '/srv/app.py' });
+  expect(config).toMatchObject({ endpoints: [{ url: 'https://kv1:2379' }], ca: { path: '/etc/ca.pem' } });
+  expect([config?.certificate?.path, config?.key?.path]).toEqual([undefined, undefined]);
+});
+
+it('takes a bare word as the host in a configuration file that names a library', () => {
+  expect(listUrls('jetcd:\n  host: kv1\n  port: 2379\n', { fileName: '/srv/app.yml' })).toEqual(['http://kv1:2379']);
 });

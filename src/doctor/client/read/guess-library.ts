@@ -4,7 +4,7 @@
  */
 
 import type { ClientFileRole } from '../evidence.ts';
-import { quoteLike } from './literals.ts';
+import { type Literal, quoteLike } from './literals.ts';
 import type { Field, Section, Source, Splice, TextRange } from './source.ts';
 
 export interface Library {
@@ -62,6 +62,24 @@ function findEmptyArgument({ text }: Source, from: number, name: string): TextRa
   const found = new RegExp(`\\b${name}\\s*=\\s*(?:None\\b|""|'')`).exec(list);
   if (found === null) return undefined;
   return { start: from + found.index, end: from + found.index + found[0].length };
+}
+
+/** Source code, or a pasted text or script without an ending. A configuration file may name a library, too. */
+const CODE_FILE = /(?:\.(?:py|[cm]?[jt]s|java|kt|go)|^|\/[^./]+)$/;
+const IDENTIFIER = /^(?!(?:true|false)$)[a-z_$][\w$.]*$/i;
+
+/** Whether a literal is a name (`HOST`, `self.key`) or an index (`settings["host"]`), and so not the value itself. */
+export function isExpression(source: Source, { values: [value], within }: Literal, { isInTemplate }: Library): boolean {
+  const isInCode = isInTemplate ?? (within === undefined && CODE_FILE.test(source.currentFile.path ?? ''));
+  if (!isInCode || value === undefined) return false;
+  const isIndex = /[\w\]]\[$/.test(source.text.slice(Math.max(0, value.start - 2), value.start));
+  return isIndex || IDENTIFIER.test(source.text.slice(value.start, value.end));
+}
+
+/** The expression as a variable whose value is not known. */
+export function toUnresolved(literal: Literal): Literal {
+  const text = `\${${literal.text}}`;
+  return { ...literal, text, values: literal.values.map((value) => ({ ...value, text })) };
 }
 
 /** Finds a setting by its name alone, because its value may be computed. Comments and empty values do not count. */

@@ -4,9 +4,10 @@
  */
 
 import { posix } from 'node:path';
+import { partition } from 'es-toolkit/array/partition';
 import { t } from '../../../base/language.ts';
 import { type ClientFileRole, FILE_ROLES } from '../evidence.ts';
-import { addArguments, type Library, readLibraryUse } from './guess-library.ts';
+import { addArguments, isExpression, type Library, readLibraryUse, toUnresolved } from './guess-library.ts';
 import { ADDRESS, CERTIFICATE_FILE, type Literal, listLiterals, PAIR, PATH } from './literals.ts';
 import { describeUnknownUsers, noteLostSetting, replace } from './notes.ts';
 import { ETCD_SERVER, isUnknownEndpoint, listEffective, listPassed } from './passed.ts';
@@ -162,7 +163,10 @@ export const guessed =
       const literals = listLiterals(source).filter(
         ({ start }) => contains(source.currentFile, start) && contains(range, start),
       );
-      return guessSection(source, literals, library);
+      const [expressions, values] = partition(literals, (each) => isExpression(source, each, library));
+      // An expression often stands for a constant of the same file. Without one, the address is not known.
+      const unknown = findEndpoints(values, true).length > 0 ? [] : findEndpoints(expressions, true).map(toUnresolved);
+      return guessSection(source, [...unknown, ...values], library);
     }
     // The flags and variables that a command or container is given come before the rest of the text.
     const passed = listPassed(source).flatMap((literals) => guessSection(source, literals));
