@@ -71,8 +71,8 @@ it('judges no command without the variables of its container', () => {
   expect(listUrls(MAX_READ.containers)).toEqual([]);
 });
 
-it('does not count an application’s own services as containers', () => {
-  const routes = rows(MAX_READ.containers + 20, (index) => `  - { name: s${index}, path: /s${index} }`);
+it.each(['path: /a', 'environment: production'])('does not count a list of services with %s as containers', (more) => {
+  const routes = rows(MAX_READ.containers + 20, (index) => `  - { name: s${index}, ${more} }`);
   const text = `etcd:\n  endpoints:\n    - https://10.0.0.1:2379\nservices:\n${routes}`;
   const { configs } = readClientText(text, { fileName: '/srv/gateway.yaml' });
   expect(configs.map(({ endpoints }) => endpoints[0]?.url)).toEqual(['https://10.0.0.1:2379']);

@@ -287,12 +287,13 @@ export const listContainers = parseOnce((source): ManifestContainer[] => {
       ),
       'containers',
     );
+  const projects = roots.filter((root) => getChild(root, 'services')?.kind === 'map');
   const isServiceSetting = ({ key }: YamlNode) => /^(?:image|build|extends|environment|env_file|command)$/.test(key);
   return [
     ...[...list(nodes, 'containers'), ...list(nodes, 'initContainers')].map(({ parent, node }) =>
       readPodContainer(source, parent, node),
     ),
-    ...list(roots, 'services', ({ children }) => children.some(isServiceSetting)).map(({ parent, node }) =>
+    ...list(projects, 'services', ({ children }) => children.some(isServiceSetting)).map(({ parent, node }) =>
       readService(source, parent, node),
     ),
   ];
