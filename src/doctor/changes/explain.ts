@@ -4,7 +4,8 @@ import { uniq } from 'es-toolkit/array/uniq';
 import { clean, cleanLine } from '../../base/clean.ts';
 import { t } from '../../base/language.ts';
 import type { CauseId } from '../causes/ids.ts';
-import type { Evidence } from '../evidence.ts';
+import { isStarting } from '../checks/answers.ts';
+import type { Evidence, MemberEvidence } from '../evidence.ts';
 import { hasLostData } from '../fix/conditions.ts';
 import { formatTime } from '../queries.ts';
 import type { Diagnosis, Finding } from '../types.ts';
@@ -62,15 +63,18 @@ export function explainByChanges(diagnosis: Diagnosis, evidence: Evidence): Diag
   };
 }
 
+const isStopped = ({ notRunning }: MemberEvidence): boolean => /^inactive/.test(notRunning?.said ?? '');
+
 /**
  * Whether a finding says only that a member is down, and a change may be the reason. That excludes a member that was
- * stopped on purpose ("inactive"), and one that has lost its data, which undoing a change cannot bring back.
+ * stopped on purpose, one whose start may wait for such a member, and one that has lost its data, which undoing a
+ * change cannot bring back.
  */
-const isUnexplained = ({ id, hosts }: Finding, { members }: Evidence): boolean =>
-  UNEXPLAINED.has(id) &&
-  members.some(
-    (member) => hosts.includes(member.name) && !/^inactive/.test(member.notRunning?.said ?? '') && !hasLostData(member),
-  );
+function isUnexplained({ id, hosts }: Finding, { members }: Evidence): boolean {
+  const hasReason = (member: MemberEvidence) =>
+    isStopped(member) || (isStarting(member) && members.some(isStopped)) || hasLostData(member);
+  return UNEXPLAINED.has(id) && members.some((member) => hosts.includes(member.name) && !hasReason(member));
+}
 
 /** The time of the first logged error since the cluster was healthy, by this computer's clock. */
 function findFirstError({ lines, members }: Evidence, healthyAt: number): number | undefined {

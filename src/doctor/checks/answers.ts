@@ -161,7 +161,8 @@ export const isHung = (member: MemberEvidence, evidence: Evidence): boolean =>
   isRunning(member) && areBothSilent(member.name, evidence);
 
 /** The processes are listed before the ports are dialed, so such a member's etcd may run by then. */
-const isStarting = ({ notRunning }: MemberEvidence): boolean => /^activating \(start/.test(notRunning?.said ?? '');
+export const isStarting = ({ notRunning }: MemberEvidence): boolean =>
+  /^activating \(start/.test(notRunning?.said ?? '');
 
 /** If etcd runs behind a silent port, it is waiting for a quorum, which is only a symptom. */
 function checkSilentPort(dial: DialEvidence, member: MemberEvidence | undefined, evidence: Evidence): Verdict[] {

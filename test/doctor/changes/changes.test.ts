@@ -273,6 +273,19 @@ describe('a member that does not start', () => {
     expect(sinceHealthy?.changes).toHaveLength(4);
   });
 
+  it.each([
+    ['activating (start)', 'member-down'],
+    ['failed (failed)', 'changed-since-healthy'],
+  ])('that is %s beside stopped members gets %s', async (said, id) => {
+    const { findings } = await diagnoseDown(said, (evidence) => {
+      for (const member of evidence.members.filter(({ name }) => name !== 'pi2')) {
+        down(evidence, member, 0);
+        if (member.notRunning) member.notRunning.said = 'inactive (dead)';
+      }
+    });
+    expect(findings[0]?.id).toBe(id);
+  });
+
   it('needs no further cause if its host was set up anew', async () => {
     const { findings } = await diagnoseDown('', ({ members: [, member] }) => {
       for (const folder of Object.values(member?.facts?.dataDirs ?? {})) folder.hasWal = false;
