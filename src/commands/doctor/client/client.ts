@@ -1,21 +1,13 @@
 /** `doctor --client`: reads a client's own settings, and tests its connection to etcd with them. */
 
 import { posix, resolve } from 'node:path';
-import { legacyHookDecode } from '@exodus/bytes/encoding-lite.js';
 import { uniq } from 'es-toolkit/array/uniq';
 import { cleanLine } from '../../../base/clean.ts';
 import { asWizardError, WizardError } from '../../../base/errors.ts';
 import { parseInterruptibly } from '../../../base/interruption.ts';
 import { t } from '../../../base/language.ts';
-import { MAX_BYTES, MAX_COUNT } from '../../../base/limits.ts';
+import { MAX_COUNT } from '../../../base/limits.ts';
 import { quote } from '../../../base/quote.ts';
-import {
-  describeSizeLimit,
-  hasFailure,
-  readRegularFile,
-  readStream,
-  UnreadableFileError,
-} from '../../../base/regular-file.ts';
 import { CATALOGUE } from '../../../doctor/catalogue.ts';
 import { compareWithPaste } from '../../../doctor/client/compare-paste.ts';
 import { diagnoseClient } from '../../../doctor/client/diagnose-client.ts';
@@ -53,9 +45,9 @@ import { buildConnectOptions, withTransports } from '../../../runner/connect-opt
 import { isMemberServing } from '../../../runner/saved-target.ts';
 import { ClusterState } from '../../../state/cluster.ts';
 import { expandHome } from '../../../state/paths.ts';
-import { openStandardInput } from '../explain.ts';
 import { type InspectOptions, toConnectHost } from '../inspect/inspect.ts';
 import { findClusterByCa, findSavedCluster } from './client-cluster.ts';
+import { CHECK_COPY, readLocalConfig, refuseFile } from './config-text.ts';
 
 export interface ClientTarget {
   /** The client's configuration, on its host. */
@@ -237,7 +229,7 @@ async function testSettings(
   const readOptions = { fileName: file, environment, shell };
   const { configs, problem, texts } = await readClient(host, text, readOptions);
   const input = cleanLine(problem?.file ?? file ?? t`the input`);
-  const tooLarge = { why: problem?.message, next: [t`Check a copy that contains only the failing connection.`] };
+  const tooLarge = { why: problem?.message, next: [CHECK_COPY] };
   if (problem?.line === 0) throw new WizardError('bad-input', t`Cannot read ${input}.`, tooLarge);
   if (problem !== undefined)
     throw new WizardError('bad-input', t`Line ${problem.line} of ${input} is not usable.`, { why: problem.message });
@@ -314,36 +306,4 @@ function findMemberLogin(url: string, ssh: ClientTarget['ssh'], test: ClientTest
   const host = isHiddenName(url, test) ? 'localhost' : getUrlHost(url);
   if (ssh === undefined || !/^(?:localhost$|127\.|\[?::1\]?$)/.test(host)) return host;
   return typeof ssh === 'string' ? ssh : ssh.address;
-}
-
-const REFUSALS: Readonly<Record<string, string>> = {
-  missing: t`The file does not exist.`,
-  folder: t`It is a directory.`,
-  special: t`It is not a regular file. To read from a pipe, use --client -.`,
-  forbidden: t`You do not have permission to read it.`,
-  huge: describeSizeLimit(MAX_BYTES.clientConfig),
-  binary: t`It is not a text file.`,
-};
-
-const refuseFile = (path: string, reason = '', cause?: unknown): WizardError =>
-  new WizardError('bad-input', t`Cannot read ${cleanLine(path)}.`, {
-    why: REFUSALS[reason] ?? (cause instanceof Error ? cause.message : undefined),
-    cause,
-  });
-
-async function readLocalConfig(path: string): Promise<string> {
-  try {
-    return legacyHookDecode((await readRegularFile(path, MAX_BYTES.clientConfig)).bytes);
-  } catch (thrown) {
-    throw refuseFile(path, thrown instanceof UnreadableFileError ? thrown.failure : '', thrown);
-  }
-}
-
-/** @throws WizardError `bad-input` for more than a configuration file can hold, `interrupted` */
-export async function readPipedConfig(io: CommandIo): Promise<string> {
-  const input = await openStandardInput(io, t`Paste the client’s command line or configuration, then an empty line:`);
-  const bytes = await readStream(input, MAX_BYTES.clientConfig).catch((thrown: unknown) => {
-    throw hasFailure(thrown, 'huge') ? refuseFile(t`Standard input`, 'huge') : thrown;
-  });
-  return legacyHookDecode(bytes);
 }

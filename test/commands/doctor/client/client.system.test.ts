@@ -192,8 +192,8 @@ describe.skipIf(binaries === undefined || MISSING !== undefined)('doctor --clien
     expect({ code, stderr }).toEqual({ code: 65, stderr: expect.stringMatching(reason) });
   });
 
-  it('gives a next step for a file beyond a limit', async () => {
-    const services = Array.from({ length: 101 }, (_, index) => `  a${index}: { image: a }\n`);
+  it.each([101, 30_000])('gives a next step for a file with %i containers', async (length) => {
+    const services = Array.from({ length }, (_, index) => `  a${index}: { image: a }\n`);
     const input = `services:\n${services.join('')}`;
     const { code, stdout } = await home.run(['doctor', '--client', '-', '--json'], { input });
     expect(code).toBe(65);
