@@ -85,17 +85,25 @@ function open(part) {
   return scripts.get(part).runInThisContext();
 }
 
-/** Runs the command until it ends, or has printed what is expected. @returns the names of the modules that it has loaded */
-async function run(args, expected) {
+/**
+ * Runs the command until it ends, or has printed what is expected.
+ * @param onExpected gets the names of the modules that were loaded until then
+ * @returns the names of all modules that it has loaded
+ */
+async function run(args, expected, onExpected) {
   process.argv.splice(2, Number.POSITIVE_INFINITY, ...args);
   let printed = '';
   let loaded;
+  const listLoaded = () => [...loaded.keys()].map((id) => id.slice(id.indexOf('/') + 1));
   await new Promise((resolve) => {
     const write = (chunk, _encoding, done) => {
       // A second signal would end it at once.
       const isFirst = !expected.test(printed);
       printed += chunk;
-      if (isFirst && expected.test(printed)) process.emit('SIGTERM');
+      if (isFirst && expected.test(printed)) {
+        onExpected?.(listLoaded());
+        process.emit('SIGTERM');
+      }
       done();
     };
     const streams = { stdin: new PassThrough(), stdout: new Writable({ write }), stderr: new Writable({ write }) };
@@ -106,12 +114,15 @@ async function run(args, expected) {
   });
   process.removeAllListeners();
   if (!expected.test(printed)) throw new Error(`${args.join(' ')} printed:\n${printed}`);
-  return [...loaded.keys()].map((id) => id.slice(id.indexOf('/') + 1));
+  return listLoaded();
 }
 
 const { exit, stdout } = process;
+const frame = [];
+await run([], /New cluster/, (names) => frame.push(...names));
 // Two frames: while the saved clusters are read, and then.
 const app = await run([], /New cluster[\s\S]*New cluster/);
+const plan = await run(['plan', profile, '--json'], /"actions":/);
 const commands = await run(['replay', profile, '--yes', '--json'], /"code":/);
 const log = join(home, 'log');
 writeFileSync(
@@ -135,7 +146,7 @@ const health = [
 rmSync(home, { recursive: true });
 if (options.includes('--list'))
   await new Promise((done) =>
-    stdout.write(JSON.stringify({ app, explain, repair, doctor, client, commands, health }), done),
+    stdout.write(JSON.stringify({ frame, app, plan, explain, repair, doctor, client, commands, health }), done),
   );
 else {
   for (const [part, script] of scripts) {
