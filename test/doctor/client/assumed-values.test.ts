@@ -45,6 +45,8 @@ const python = (call: string, above = '') => `import etcd3\n${above}\nclient = e
 it.each([
   ['/srv/app.py', python('host=HOST, port=2379')],
   ['/srv/app.py', python('host=os.environ["ETCD_HOST"], port=2379')],
+  ['/srv/app.py', python('host=settings.ETCD_HOST', 'HOOK = "https://hooks.example.test/a"')],
+  ['/srv/app.py', python('host=args.host, port=2379', 'cache = redis.Redis(host="cache.test", port=6379)')],
   ['/usr/local/bin/app', python('host=settings.HOST')],
   ['/srv/app.py', python('\n  port=2379,\n  host=args.host\n')],
   ['/srv/app.js', 'const client = new Etcd3({ hosts: hostList });\n'],
@@ -68,4 +70,14 @@ it('takes the constant of the same file, and no attribute for a file', () => {
 
 it('takes a bare word as the host in a configuration file that names a library', () => {
   expect(listUrls('jetcd:\n  host: kv1\n  port: 2379\n', { fileName: '/srv/app.yml' })).toEqual(['http://kv1:2379']);
+});
+
+it.each(['/srv/Dockerfile', undefined])('takes bare words in a text that only names a library: %s', (fileName) => {
+  const text = 'FROM python\nRUN pip install etcd3gw\nENV ETCD_HOST=kv1\nENV ETCD_PROTOCOL=https\n';
+  expect(listUrls(text, { fileName })).toEqual(['https://kv1:2379']);
+});
+
+it('keeps a literal host beside the computed one of another service', () => {
+  const text = python('host="kv1"', 'cache = redis.Redis(host=CACHE)');
+  expect(listUrls(text, { fileName: '/srv/app.py' })).toEqual(['http://kv1:2379']);
 });

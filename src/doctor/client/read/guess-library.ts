@@ -5,7 +5,7 @@
 
 import type { ClientFileRole } from '../evidence.ts';
 import { type Literal, quoteLike } from './literals.ts';
-import type { Field, Section, Source, Splice, TextRange } from './source.ts';
+import { type Field, parseOnce, type Section, type Source, type Splice, type TextRange } from './source.ts';
 
 export interface Library {
   /** Matches code that uses the library. */
@@ -64,13 +64,23 @@ function findEmptyArgument({ text }: Source, from: number, name: string): TextRa
   return { start: from + found.index, end: from + found.index + found[0].length };
 }
 
-/** Source code, or a pasted text or script without an ending. A configuration file may name a library, too. */
-const CODE_FILE = /(?:\.(?:py|[cm]?[jt]s|java|kt|go)|^|\/[^./]+)$/;
+const CALL = /\b(?:Etcd3Client|Etcd3|client)\(/;
+const OPEN_CALL = new RegExp(`${CALL.source}(?:[^()]|\\([^()]*\\))*$`);
+
+/** A configuration file or a Dockerfile may name a library, but does not call it. */
+const isCode = parseOnce(({ text, currentFile: { path = '' } }) =>
+  /\.\w+$/.test(path) ? /\.(?:py|[cm]?[jt]s|java|kt|go)$/.test(path) : CALL.test(text),
+);
+
+/** Whether a literal stands among the arguments of the library's call. */
+export const isArgument = ({ text }: Source, { start }: Literal, { isInTemplate }: Library): boolean =>
+  isInTemplate ?? OPEN_CALL.test(text.slice(Math.max(0, start - 500), start));
+
 const IDENTIFIER = /^(?!(?:true|false)$)[a-z_$][\w$.]*$/i;
 
 /** Whether a literal is a name (`HOST`, `self.key`) or an index (`settings["host"]`), and so not the value itself. */
 export function isExpression(source: Source, { values: [value], within }: Literal, { isInTemplate }: Library): boolean {
-  const isInCode = isInTemplate ?? (within === undefined && CODE_FILE.test(source.currentFile.path ?? ''));
+  const isInCode = isInTemplate ?? (within === undefined && isCode(source));
   if (!isInCode || value === undefined) return false;
   const isIndex = /[\w\]]\[$/.test(source.text.slice(Math.max(0, value.start - 2), value.start));
   return isIndex || IDENTIFIER.test(source.text.slice(value.start, value.end));

@@ -7,7 +7,7 @@ import { posix } from 'node:path';
 import { partition } from 'es-toolkit/array/partition';
 import { t } from '../../../base/language.ts';
 import { type ClientFileRole, FILE_ROLES } from '../evidence.ts';
-import { addArguments, isExpression, type Library, readLibraryUse, toUnresolved } from './guess-library.ts';
+import { addArguments, isArgument, isExpression, type Library, readLibraryUse, toUnresolved } from './guess-library.ts';
 import { ADDRESS, CERTIFICATE_FILE, type Literal, listLiterals, PAIR, PATH } from './literals.ts';
 import { describeUnknownUsers, noteLostSetting, replace } from './notes.ts';
 import { ETCD_SERVER, isUnknownEndpoint, listEffective, listPassed } from './passed.ts';
@@ -29,13 +29,14 @@ import { checkCode } from './strict/code.ts';
 /** The words of a literal's blocks and name, such as "storage etcd ca file". */
 const describe = (literal: Literal): string => `${literal.enclosingNames} ${splitName(literal.name)}`;
 const isAboutEtcd = (literal: Literal): boolean => describe(literal).includes('etcd');
+const isHostSetting = ({ name }: Literal): boolean => /\bhost(?:s|name)?$/.test(splitName(name));
 
 /** Picks the literals that are etcd's addresses. */
 function findEndpoints(literals: Literal[], isCode: boolean): Literal[] {
   // Leaves out the settings of the program's own listener and its peers.
   const usable = literals.filter((each) => !OTHER_SIDE.test(describe(each)));
   const addresses = usable.filter(({ text }) => ADDRESS.test(text));
-  const hosts = usable.filter(({ name, text }) => /\bhost(?:s|name)?$/.test(splitName(name)) && !ADDRESS.test(text));
+  const hosts = usable.filter((each) => isHostSetting(each) && !ADDRESS.test(each.text));
   const scopesWithEtcdPort = new Set(
     usable.filter(({ text }) => text === '2379').map(({ enclosingNames }) => enclosingNames),
   );
@@ -149,6 +150,21 @@ function toSchemeField(toggle: Literal): Field {
 }
 
 /**
+ * Drops the expressions of source code. If one is the client's address, only a constant of its name or an address of etcd
+ * may stand for it, because the file's other addresses belong to other services. Without one, it is not known.
+ */
+function resolveExpressions(source: Source, literals: Literal[], library: Library): Literal[] {
+  const [expressions, values] = partition(literals, (each) => isExpression(source, each, library));
+  const computed = expressions.filter((each) => isHostSetting(each) && isArgument(source, each, library));
+  if (computed.length === 0) return values;
+  const names = new Set(computed.map(({ text }) => text));
+  const isOwn = (each: Literal) =>
+    names.has(each.name) || isAboutEtcd(each) || /:2379\b/.test(each.text) || isArgument(source, each, library);
+  const kept = values.filter((each) => !(isHostSetting(each) || ADDRESS.test(each.text)) || isOwn(each));
+  return findEndpoints(kept, true).length > 0 ? kept : [...computed.map(toUnresolved), ...kept];
+}
+
+/**
  * The format that guesses. With a library, it reads code that uses it. Without one, it reads any text but etcd's own
  * settings.
  */
@@ -163,10 +179,7 @@ export const guessed =
       const literals = listLiterals(source).filter(
         ({ start }) => contains(source.currentFile, start) && contains(range, start),
       );
-      const [expressions, values] = partition(literals, (each) => isExpression(source, each, library));
-      // An expression often stands for a constant of the same file. Without one, the address is not known.
-      const unknown = findEndpoints(values, true).length > 0 ? [] : findEndpoints(expressions, true).map(toUnresolved);
-      return guessSection(source, [...unknown, ...values], library);
+      return guessSection(source, resolveExpressions(source, literals, library), library);
     }
     // The flags and variables that a command or container is given come before the rest of the text.
     const passed = listPassed(source).flatMap((literals) => guessSection(source, literals));
