@@ -34,15 +34,16 @@ export function parseFactReport(text: string): FactReport {
     if (record.encoding === encoding) record.encoded.push(part);
   };
   for (const line of begin < 0 ? [] : lines.slice(begin + 1)) {
-    if (line.startsWith('|')) {
+    // Most lines are od's, with 16 bytes each.
+    if (/^ [0-9a-f ]+$/.test(line)) {
+      addData('hex', line);
+    } else if (line.startsWith('|')) {
       addData('utf8', `${line.slice(1)}\n`);
     } else if (line.includes('\t')) {
       const [key = '', ...fields] = line.split('\t');
       records.push({ key, fields, encoding: 'base64', encoded: [] });
     } else if (/^[A-Za-z0-9+/]+={0,2}$/.test(line)) {
       addData('base64', line);
-    } else if (/^ [0-9a-f ]+$/.test(line)) {
-      addData('hex', line.replaceAll(' ', ''));
     }
   }
   return {
@@ -50,7 +51,7 @@ export function parseFactReport(text: string): FactReport {
     records: records.map(({ key, fields, encoding, encoded }) => ({
       key,
       fields,
-      data: Buffer.from(encoded.join(''), encoding),
+      data: Buffer.from(encoding === 'hex' ? encoded.join('').replaceAll(' ', '') : encoded.join(''), encoding),
     })),
     complete: records.some(({ key }) => key === 'end'),
   };
