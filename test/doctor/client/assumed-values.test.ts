@@ -1,7 +1,7 @@
 /** Values that a client's text does not state plainly. */
 
 import { expect, it } from 'vitest';
-import { readClientConfigs, readClientText } from '../../../src/doctor/client/read/index.ts';
+import { readClientConfigs } from '../../../src/doctor/client/read/index.ts';
 
 const withDefault = (name: string, value: string) => `\${${name}:-${value}}`;
 const URL = withDefault('ETCD_URL', 'https://kv1:2379');
@@ -57,8 +57,8 @@ it.each([
   expect(configs[0]?.faults ?? []).toEqual([]);
 });
 
-it('asks for the address if pasted code computes it', () => {
-  expect(readClientText(python('host=HOST, port=2379'))).toMatchObject({ configs: [], problem: { line: 3 } });
+it.each(['host=HOST, port=2379', '\n  port=2379,\n  host=args.host\n'])('finds no address in pasted %j', (call) => {
+  expect(listUrls(python(call))).toEqual([]);
 });
 
 it('takes the constant of the same file, and no attribute for a file', () => {

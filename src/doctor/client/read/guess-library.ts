@@ -79,8 +79,8 @@ export const isArgument = ({ text }: Source, { start }: Literal, { isInTemplate 
 const IDENTIFIER = /^(?!(?:true|false)$)[a-z_$][\w$.]*$/i;
 
 /** Whether a literal is a name (`HOST`, `self.key`) or an index (`settings["host"]`), and so not the value itself. */
-export function isExpression(source: Source, { values: [value], within }: Literal, { isInTemplate }: Library): boolean {
-  const isInCode = isInTemplate ?? (within === undefined && isCode(source));
+export function isExpression(source: Source, { values: [value], within }: Literal, library?: Library): boolean {
+  const isInCode = library?.isInTemplate ?? (within === undefined && isCode(source));
   if (!isInCode || value === undefined) return false;
   const isIndex = /[\w\]]\[$/.test(source.text.slice(Math.max(0, value.start - 2), value.start));
   return isIndex || IDENTIFIER.test(source.text.slice(value.start, value.end));

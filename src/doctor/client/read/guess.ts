@@ -184,7 +184,8 @@ export const guessed =
     // The flags and variables that a command or container is given come before the rest of the text.
     const passed = listPassed(source).flatMap((literals) => guessSection(source, literals));
     if (passed.length > 0 || ETCD_SERVER.test(getOwnText(source))) return passed;
-    return guessSection(source, listEffective(source));
+    const values = listEffective(source).filter((each) => !isExpression(source, each));
+    return guessSection(source, values);
   };
 
 /** The files that may also serve other addresses in the endpoint's block, because they are not named after etcd. */
