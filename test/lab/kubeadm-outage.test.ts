@@ -89,7 +89,11 @@ describe.skipIf(!hasKubeadm)('a stacked member whose API server runs', { timeout
 
   it('restarts without waiting for the API server, which keeps running', async () => {
     const apiServer = await host.sh('pidof kube-apiserver');
-    await expectStartWithoutApi('certs revoke homelab laptop');
+    // Only a changed manifest is sure to block the kubelet: for the same one, it may still have the mirror pod.
+    await editProfile({ 'heartbeat-interval': 150, 'election-timeout': 1500 });
+    await expectStartWithoutApi('replay homelab');
+    await expectKubernetes();
+    await run('certs revoke homelab laptop');
     await expectKubernetes();
     expect(await host.sh('pidof kube-apiserver')).toBe(apiServer);
   });
