@@ -48,5 +48,5 @@ it('names functions in a crash report', () => {
     env: { HOME: other },
     encoding: 'utf8',
   });
-  expect(stderr).toMatch(/injected[\s\S]* explainLog /);
+  expect(stderr).toMatch(/injected[\s\S]*\bexplainLog \(/);
 });

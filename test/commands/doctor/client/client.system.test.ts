@@ -194,7 +194,7 @@ describe.skipIf(binaries === undefined || MISSING !== undefined)('doctor --clien
 
   it.each([101, 30_000])('gives a next step for a file with %i containers', async (length) => {
     const services = Array.from({ length }, (_, index) => `  a${index}: { image: a }\n`);
-    const input = `services:\n${services.join('')}`;
+    const input = `services:\n${services.join('')}  b: { image: b, command: etcdctl get a }\n`;
     const { code, stdout } = await home.run(['doctor', '--client', '-', '--json'], { input });
     expect(code).toBe(65);
     expect(JSON.parse(stdout).error).toMatchObject({ code: 'bad-input', next: [expect.any(String)] });
