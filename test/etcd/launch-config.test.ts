@@ -49,6 +49,18 @@ it.each<[command: string[], found: string[] | undefined]>([
   [['python', '-c', 'etcd --name pi1'], undefined],
   [['sh', '-c'], undefined],
   [['etcdctl', 'get', 'a'], undefined],
+  [['sh', '-c', 'pip install etcd3gw && python app.py'], undefined],
+  [['sh', '-c', 'until nc -z etcd1 2379; do sleep 1; done; app'], undefined],
+  [['wait-for-it', 'etcd:2379', '--', 'app'], undefined],
+  [['dockerize', '-wait', 'tcp://etcd-0.etcd:2379', 'app'], undefined],
+  [['sh', '-c', 'wait-for-it etcd1:2380 && etcd --debug'], ['--debug']],
+  [['etcd3', '--debug'], ['--debug']],
+  [['nice', '/usr/bin/etcd3', '--debug'], ['--debug']],
+  [['env', 'etcd-3.5.16', '--debug'], ['--debug']],
+  [
+    ['etcd', '-name', 'etcd1'],
+    ['-name', 'etcd1'],
+  ],
 ])('of %j etcd gets %j', (command, found) => expect(find(...command)).toEqual(found));
 
 it.each([
