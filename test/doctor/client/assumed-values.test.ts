@@ -47,6 +47,8 @@ it.each([
   ['/srv/app.py', python('host=os.environ["ETCD_HOST"], port=2379')],
   ['/srv/app.py', python('host=settings.ETCD_HOST', 'HOOK = "https://hooks.example.test/a"')],
   ['/srv/app.py', python('host=args.host, port=2379', 'cache = redis.Redis(host="cache.test", port=6379)')],
+  ['/srv/app.py', python('host=os.getenv("ETCD_HOST", "kv1"), port=2379')],
+  ['/srv/app.py', python('host=find_host()', 'HOOK = "https://hooks.example.test/a"')],
   ['/usr/local/bin/app', python('host=settings.HOST')],
   ['/srv/app.py', python('\n  port=2379,\n  host=args.host\n')],
   ['/srv/app.js', 'const client = new Etcd3({ hosts: hostList });\n'],

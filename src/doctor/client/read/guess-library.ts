@@ -5,7 +5,7 @@
 
 import type { ClientFileRole } from '../evidence.ts';
 import { type Literal, quoteLike } from './literals.ts';
-import { type Field, parseOnce, type Section, type Source, type Splice, type TextRange } from './source.ts';
+import { type Field, parseOnce, type Section, type Source, type Splice, slice, type TextRange } from './source.ts';
 
 export interface Library {
   /** Matches code that uses the library. */
@@ -72,8 +72,8 @@ const isCode = parseOnce(({ text, currentFile: { path = '' } }) =>
   /\.\w+$/.test(path) ? /\.(?:py|[cm]?[jt]s|java|kt|go)$/.test(path) : CALL.test(text),
 );
 
-/** Whether a literal stands among the arguments of the library's call. */
-export const isArgument = ({ text }: Source, { start }: Literal, { isInTemplate }: Library): boolean =>
+/** Whether a place is among the arguments of the library's call. */
+export const isArgument = ({ text }: Source, { start }: TextRange, { isInTemplate }: Library): boolean =>
   isInTemplate ?? OPEN_CALL.test(text.slice(Math.max(0, start - 500), start));
 
 const IDENTIFIER = /^(?!(?:true|false)$)[a-z_$][\w$.]*$/i;
@@ -84,6 +84,25 @@ export function isExpression(source: Source, { values: [value], within }: Litera
   if (!isInCode || value === undefined) return false;
   const isIndex = /[\w\]]\[$/.test(source.text.slice(Math.max(0, value.start - 2), value.start));
   return isIndex || IDENTIFIER.test(source.text.slice(value.start, value.end));
+}
+
+/** Groups: the setting, and the first name in its expression, as in `host=HOST` or `hosts: os.getenv(…)`. */
+const COMPUTED_HOST = /\b(hosts?) ?[=:] *([a-z_$][\w$.]{0,99})/gi;
+const OPEN_COMMENT = /(?<!\S)(?:#|\/\/).*$/;
+
+/** The hosts that the library's call computes. Each has the first name of its expression as its text. */
+export function listComputedHosts(source: Source, range: TextRange, library: Library): Literal[] {
+  if (!(library.isInTemplate ?? isCode(source))) return [];
+  return [...slice(source, range).matchAll(COMPUTED_HOST)].flatMap(
+    ({ 0: whole, 1: name = '', 2: text = '', index }) => {
+      const start = range.start + index;
+      const end = start + whole.length;
+      const isInComment = OPEN_COMMENT.test(source.text.slice(Math.max(0, start - 200), start));
+      if (isInComment || !isArgument(source, { start, end }, library)) return [];
+      const values = [{ start: end - text.length, end, text, requote: String }];
+      return { key: '', name, start, end, values, text, enclosingNames: '', isUnusablePath: false };
+    },
+  );
 }
 
 /** The expression as a variable whose value is not known. */

@@ -4,10 +4,17 @@
  */
 
 import { posix } from 'node:path';
-import { partition } from 'es-toolkit/array/partition';
 import { t } from '../../../base/language.ts';
 import { type ClientFileRole, FILE_ROLES } from '../evidence.ts';
-import { addArguments, isArgument, isExpression, type Library, readLibraryUse, toUnresolved } from './guess-library.ts';
+import {
+  addArguments,
+  isArgument,
+  isExpression,
+  type Library,
+  listComputedHosts,
+  readLibraryUse,
+  toUnresolved,
+} from './guess-library.ts';
 import { ADDRESS, CERTIFICATE_FILE, type Literal, listLiterals, PAIR, PATH } from './literals.ts';
 import { describeUnknownUsers, noteLostSetting, replace } from './notes.ts';
 import { ETCD_SERVER, isUnknownEndpoint, listEffective, listPassed } from './passed.ts';
@@ -23,6 +30,7 @@ import {
   type Rules,
   type Section,
   type Source,
+  type TextRange,
 } from './source.ts';
 import { checkCode } from './strict/code.ts';
 
@@ -153,9 +161,12 @@ function toSchemeField(toggle: Literal): Field {
  * Drops the expressions of source code. If one is the client's address, only a constant of its name or an address of etcd
  * may stand for it, because the file's other addresses belong to other services. Without one, it is not known.
  */
-function resolveExpressions(source: Source, literals: Literal[], library: Library): Literal[] {
-  const [expressions, values] = partition(literals, (each) => isExpression(source, each, library));
-  const computed = expressions.filter((each) => isHostSetting(each) && isArgument(source, each, library));
+function resolveExpressions(source: Source, range: TextRange, library: Library): Literal[] {
+  const values = listLiterals(source).filter(
+    (each) =>
+      contains(source.currentFile, each.start) && contains(range, each.start) && !isExpression(source, each, library),
+  );
+  const computed = listComputedHosts(source, range, library);
   if (computed.length === 0) return values;
   const names = new Set(computed.map(({ text }) => text));
   const isOwn = (each: Literal) =>
@@ -176,10 +187,7 @@ export const guessed =
       if (use === null) return [];
       // In a template, the marker matches the whole call, and the rest of the file is about other things.
       const range = library.isInTemplate ? { start: use.index, end: use.index + use[0].length } : source.currentFile;
-      const literals = listLiterals(source).filter(
-        ({ start }) => contains(source.currentFile, start) && contains(range, start),
-      );
-      return guessSection(source, resolveExpressions(source, literals, library), library);
+      return guessSection(source, resolveExpressions(source, range, library), library);
     }
     // The flags and variables that a command or container is given come before the rest of the text.
     const passed = listPassed(source).flatMap((literals) => guessSection(source, literals));
