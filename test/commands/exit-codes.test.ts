@@ -3,6 +3,7 @@ import { it } from 'vitest';
 import { OTHER, setUpCluster } from '../features/handoff/connected-cluster.ts';
 import { START } from '../support/fake-cluster.ts';
 import { type CommandOptions, replying } from '../support/home.ts';
+import { variant, variants } from '../support/variants.ts';
 
 const { cluster, connect } = setUpCluster();
 const { hosts, etcd } = cluster;
@@ -43,22 +44,27 @@ it.each<[situation: string, line: string, code: number, arrange: () => unknown, 
   ['a snapshot without quorum', 'snapshot save lab', 4, loseQuorum],
   ['a renewal that skips a member', 'certs renew lab --all --yes', 4, turnOff('pi3')],
   ['a renewal that misses a client', 'certs renew lab --all --yes', 4, loseClientHost],
-  ['a timer’s renewal that still misses it', 'certs renew lab --due', 4, missClient],
-  ['a replay that still misses it', 'replay lab --yes', 4, missClient],
-  ['a restart while that client is outdated', 'restart lab --yes', 0, missClient],
+  ...variants(['a timer’s renewal that still misses it', 'certs renew lab --due', 4, missClient]),
+  ...variants(['a replay that still misses it', 'replay lab --yes', 4, missClient]),
+  ...variants(['a restart while that client is outdated', 'restart lab --yes', 0, missClient]),
   ['a replay while an up-to-date client is off', 'replay lab --yes', 0, loseClientHost],
-  ['a new CA that misses a client', 'certs rotate-ca lab --yes', 4, loseClientHost],
-  ['connecting a client again that is off', `handoff k3s lab --hosts ${OTHER} --no-check --yes`, 4, loseClientHost],
-  ['disconnecting a client that is off', 'handoff k3s lab --disconnect --yes', 4, loseClientHost],
-  ['a theft that is resumed after its questions', 'certs rotate-ca lab --yes', 0, breakOffTheft],
+  ...variants(['a new CA that misses a client', 'certs rotate-ca lab --yes', 4, loseClientHost]),
+  ...variants([
+    'connecting a client again that is off',
+    `handoff k3s lab --hosts ${OTHER} --no-check --yes`,
+    4,
+    loseClientHost,
+  ]),
+  ...variants(['disconnecting a client that is off', 'handoff k3s lab --disconnect --yes', 4, loseClientHost]),
+  ...variants(['a theft that is resumed after its questions', 'certs rotate-ca lab --yes', 0, breakOffTheft]),
   ['a replay that lacks the token for alerts', 'replay lab --yes', 4, wantAlerts],
-  ['a renewal beside those alerts', 'certs renew lab --all --yes', 0, wantAlerts],
+  ...variants(['a renewal beside those alerts', 'certs renew lab --all --yes', 0, wantAlerts]),
   ['an uninstall that misses a host', 'uninstall lab --confirm lab --yes', 4, turnOff('pi3')],
   ['a theft whose SSH key or member stays', 'certs rotate-ca lab --stolen --yes', 4, nothing],
   ['the theft of only a kit', 'certs rotate-ca lab --stolen', 0, nothing, replying('kit', 'y')],
   ['a failed replay in the menu', '--plain --yes', 4, failNextRestart, piping('lab', APPLY)],
-  ['other work after it', '--plain --yes', 4, failNextRestart, piping('lab', APPLY, HEALTH)],
-  ['a second replay that completes it', '--plain --yes', 0, failNextRestart, piping('lab', APPLY, APPLY)],
+  ...variants(['other work after it', '--plain --yes', 4, failNextRestart, piping('lab', APPLY, HEALTH)]),
+  ...variants(['a second replay that completes it', '--plain --yes', 0, failNextRestart, piping('lab', APPLY, APPLY)]),
   ['a full disk', 'health lab --once', 3, reportFolder('free 0 4096 500 900 /data\n')],
   ['a disk without inodes', 'health lab --once', 3, reportFolder('free 99999 4096 0 900 /data\n')],
   ['a disk that counts no inodes', 'health lab --once', 0, reportFolder('free 99999 4096 0 0 /data\n')],
@@ -70,7 +76,7 @@ it.each<[situation: string, line: string, code: number, arrange: () => unknown, 
   await cluster.expectRun(line, code, [], options);
 });
 
-it('names what is missing in the JSON', async () => {
+variant('names what is missing in the JSON', async () => {
   await loseClientHost();
   await cluster.expectRun('certs renew lab --all --yes --json', 4, '"undone":["client-outdated"]');
 });

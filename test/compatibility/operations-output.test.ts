@@ -3,6 +3,7 @@ import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, it } from 'vitest';
 import { FakeCluster } from '../support/fake-cluster.ts';
+import { variant } from '../support/variants.ts';
 import { type Breaks, JsonOutput } from './json-output.ts';
 
 const output = new JsonOutput('output-f07bf974/operations-output.ndjson');
@@ -63,7 +64,7 @@ it.each([
   for (const line of lines) await check(line);
 });
 
-it('keeps the released fields and exit codes after a host has lost its member', async () => {
+variant('keeps the released fields and exit codes after a host has lost its member', async () => {
   await cluster.lose('pi3');
   for (const line of ['health lab', 'doctor lab', 'plan lab', 'certs list lab', 'member replace lab pi3 --yes'])
     await check(line, 'lost member');

@@ -222,6 +222,12 @@ const VARIANTS = [
   'connect',
   'remove-program',
   'write-files',
+  'pull',
+  'members: add',
+  'restore-keys',
+  'stop-daily',
+  'disconnect',
+  'limit-program',
 ];
 
 it.each(listRows(CASES, VARIANTS))('%s', async (name, each) => {

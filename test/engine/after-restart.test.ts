@@ -82,7 +82,7 @@ describe('three members', () => {
     },
   );
 
-  it('try the previous settings only once, and are finished by a replay', async () => {
+  variant('try the previous settings only once, and are finished by a replay', async () => {
     const before = readConf('pi2');
     await cluster.configure(OVERFLOW);
     const { answer } = cluster.hosts.pi2;

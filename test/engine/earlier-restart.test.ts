@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { RECORD_FILE } from '../../src/plan/applied/record.ts';
 import { FakeCluster, type Name, START } from '../support/fake-cluster.ts';
+import { variant } from '../support/variants.ts';
 import { CONF, fail, OVERFLOW, OVERFLOW_SETTING, refuseStarts, runJson, setRevisionAtStart } from './fake-starts.ts';
 
 describe('the record of an earlier restart', () => {
@@ -98,5 +99,5 @@ describe.each<{ members: Name[]; first: Name }>([
       expect(host.files.get(CONF)?.text).toMatch(OVERFLOW_SETTING);
     }));
 
-  it('is taken back if the whole cluster was stopped', () => expectGoingBack(cluster.etcd.stop));
+  variant('is taken back if the whole cluster was stopped', () => expectGoingBack(cluster.etcd.stop));
 });

@@ -7,6 +7,7 @@ import { EXIT } from '../../src/base/errors.ts';
 import { archive, elf, sumOf, usual } from '../engine/archive/fixtures.ts';
 import { FakeCluster } from '../support/fake-cluster.ts';
 import { typing } from '../support/home.ts';
+import { listRows } from '../support/variants.ts';
 
 const cluster = new FakeCluster('built', { members: ['pi1', 'pi2'] });
 const { files } = cluster.hosts.pi1;
@@ -124,7 +125,12 @@ const FALLBACKS: Record<string, { fault(): unknown; command: string; step: strin
   },
 };
 
-it.each(Object.entries(FALLBACKS))(
+const VARIANTS = [
+  'the passphrase is forgotten between two phases of a rotation',
+  'a restore’s passphrase is forgotten',
+];
+
+it.each(listRows(FALLBACKS, VARIANTS))(
   'the printed step helps if %s',
   async (_, { fault, command, step, after = `${command} --dry-run` }) => {
     await fault();

@@ -17,11 +17,13 @@ import { KeyParser } from '../../src/terminal/key-parser.ts';
 import { toTypedOrPasted } from '../../src/terminal/unmarked-paste.ts';
 import { readHostAnswers } from '../../src/wizard/answers-hosts.ts';
 import { chooseSeed } from '../doctor/measures/random.ts';
+import { variants } from '../support/variants.ts';
 import { countWork, findSuperlinear } from './count-work.ts';
 import { buildText, CLIENT_FILES, HOST_LISTS, LOGS, PEM_FILES, PROFILES, type Shape } from './inputs.ts';
 
 const SEED = chooseSeed(false);
 const ROWS = 20;
+const QUICK_SHAPES = 2;
 const HOST_KEY = 'AAAAC3NzaC1lZDI1NTE5AAAAIOMqqnkVzrm0SdG6UOoqKLsabgH5C9okWi0dh2l9GKJl';
 
 interface Reader {
@@ -84,15 +86,19 @@ const allowRefusal = (read: () => unknown) => () =>
   Promise.try(read).catch((thrown) => expect(thrown).toBeInstanceOf(WizardError));
 
 describe.each(READERS)('the reader of $of', ({ shapes, read, rows: usualRows = ROWS }) => {
-  it.each(Object.entries(shapes))('works in proportion to %s', async (name, shape) => {
-    const prepare = (rows: number) => {
-      const text = buildText(shape, rows, SEED);
-      return allowRefusal(() => read(text, name));
-    };
-    // Loads the modules and fills the tables that only the first call needs.
-    await prepare(usualRows)();
-    expect(await findSuperlinear(prepare, usualRows)).toEqual([]);
-  });
+  const all = Object.entries(shapes);
+  it.each([...all.slice(0, QUICK_SHAPES), ...variants(...all.slice(QUICK_SHAPES))])(
+    'works in proportion to %s',
+    async (name, shape) => {
+      const prepare = (rows: number) => {
+        const text = buildText(shape, rows, SEED);
+        return allowRefusal(() => read(text, name));
+      };
+      // Loads the modules and fills the tables that only the first call needs.
+      await prepare(usualRows)();
+      expect(await findSuperlinear(prepare, usualRows)).toEqual([]);
+    },
+  );
 });
 
 it('does not parse what follows too many values of a profile', async () => {

@@ -14,7 +14,8 @@ export function listRows<Row>(table: Record<string, Row>, variantNames: readonly
   return Object.entries(table).filter(([name]) => WITH_VARIANTS || !variantNames.includes(name));
 }
 
+type Define = ((name: string, test: () => unknown) => void) & Pick<typeof it, 'each'>;
+const ignore = () => undefined;
+
 /** Use it in place of `it`. A skipped test would be listed under "Not run", so the test is not even defined. */
-export function variant(name: string, test: () => unknown): void {
-  if (WITH_VARIANTS) it(name, test);
-}
+export const variant: Define = WITH_VARIANTS ? it : Object.assign(() => undefined, { each: () => ignore });

@@ -8,6 +8,7 @@ import { profileOf } from '../../etcd/fixtures.ts';
 import { caExtensions, DAY, makeCertificate } from '../../pki/certificates.ts';
 import { FakeCluster } from '../../support/fake-cluster.ts';
 import { typing } from '../../support/home.ts';
+import { variant, variants } from '../../support/variants.ts';
 
 const cluster = new FakeCluster('empty', { members: ['pi1'] });
 const existing = {
@@ -40,7 +41,7 @@ async function createRoot(passphrase?: string): Promise<void> {
 }
 
 it.each([
-  ['typed once, after a wrong one', REPLAY, typing('mistyped', PARENT, 'y')],
+  ...variants(['typed once, after a wrong one', REPLAY, typing('mistyped', PARENT, 'y')]),
   ['from the environment', `${REPLAY} --yes`, { env }],
 ])('gets the parent’s passphrase, %s', async (_, command, options) => {
   await createRoot(PARENT);
@@ -50,13 +51,13 @@ it.each([
   await cluster.expectRun('certs renew lab --all --yes', 0, [], { env });
 });
 
-it('gets another passphrase with --encrypt-ca', async () => {
+variant('gets another passphrase with --encrypt-ca', async () => {
   await createRoot(PARENT);
   await cluster.expectRun(`${REPLAY} --encrypt-ca`, 0, [], typing(OWN, OWN, 'mistyped', PARENT, 'y'));
   await expectEncrypted('ca-key.pem', OWN);
 });
 
-it('has none under a parent without one, and gets it in a rotation once the parent has one', async () => {
+variant('has none under a parent without one, and gets it in a rotation once the parent has one', async () => {
   await createRoot();
   await cluster.expectRun(`${REPLAY} --yes`, 0, WARNING, { env });
   const oldKey = (await cluster.state.cas.key('client')) ?? '';
@@ -84,7 +85,7 @@ it.each([
   ).toBe(isListed);
 });
 
-it('says how to give an installed timer the passphrase that a rotation brings', async () => {
+variant('says how to give an installed timer the passphrase that a rotation brings', async () => {
   await createRoot();
   await cluster.expectRun(`${REPLAY} --yes`, 0, []);
   const bin = join(cluster.path, 'bin');

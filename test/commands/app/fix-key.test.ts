@@ -48,11 +48,11 @@ function fill(): void {
 
 it.each<[string, () => unknown, string | undefined]>([
   ['a stopped member', stop, 'replay'],
-  [
+  ...variants([
     'an emptied certificate',
     () => cluster.hosts.pi3.files.set('/etc/etcd/ssl/server.pem', { text: '', mode: '0644' }) && cluster.refresh(),
     'replay',
-  ],
+  ]),
   ...variants(['a full database', fill, 'defrag']),
   ...variants(['a wiped member', wipe, 'members']),
   ['a full database beside a reinstalled host', () => cluster.lose('pi3').then(fill), undefined],

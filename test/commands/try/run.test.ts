@@ -100,7 +100,7 @@ describe('try --fault', () => {
     expect(JSON.parse(output.join()).findings).toContainEqual(expect.objectContaining({ id: fault }));
   });
 
-  it('fixes it with --fix, and shows the start with --verbose', async () => {
+  variant('fixes it with --fix, and shows the start with --verbose', async () => {
     const { output, messages } = await practise({ fault: DOWN, fix: true }, { yes: true, verbose: true });
     expect(output).toEqual(expect.arrayContaining([STARTED, 'Before and after:']));
     expect([messages[1], messages.at(-1)]).toEqual(['etcd 3.9.1 from ~/bin/etcd', END]);

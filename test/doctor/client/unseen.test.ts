@@ -9,6 +9,7 @@ import { readClientConfigs } from '../../../src/doctor/client/read/index.ts';
 import type { Diagnosis } from '../../../src/doctor/types.ts';
 import { makeAuthority } from '../../health/cluster.ts';
 import { Home } from '../../support/home.ts';
+import { variant } from '../../support/variants.ts';
 import { applyEdits } from './apply-edits.ts';
 
 const home = new Home();
@@ -89,7 +90,7 @@ describe('an unknown program', () => {
     expect(labels, stdout).toEqual(['CERTIFICATE', 'CERTIFICATE', 'KEY']);
   });
 
-  it('gets them under the names in its comments, and is still not said to work', async () => {
+  variant('gets them under the names in its comments, and is still not said to work', async () => {
     const { code, stdout, file } = await repair(`${endpoint}#APP_ETCD_CA=\n#APP_ETCD_CERT=\n#APP_ETCD_KEY_FILE=\n`);
     expect(code, stdout).toBe(0);
     expect(stdout).not.toMatch(/settings work|✓ /);

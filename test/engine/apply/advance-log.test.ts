@@ -2,8 +2,9 @@
 import { expect, it } from 'vitest';
 import { advanceLogDuring } from '../../../src/engine/apply/advance-log.ts';
 import { serveChanging } from '../../health/changing-members.ts';
+import { variant } from '../../support/variants.ts';
 
-it('a start that waits for a log entry gets one', async () => {
+variant('a start that waits for a log entry gets one', async () => {
   let becomeReady = (_result: string) => {};
   const start = new Promise<string>((resolve) => {
     becomeReady = resolve;

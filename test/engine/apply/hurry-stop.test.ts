@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import HURRY_STOP from '../../../src/engine/apply/hurry-stop.sh';
 import { FakeCluster } from '../../support/fake-cluster.ts';
+import { variants } from '../../support/variants.ts';
 
 /** Runs the command. @returns the steps on pi1 that concern the member's process */
 async function listStops(cluster: FakeCluster, command: string): Promise<string[]> {
@@ -25,7 +26,7 @@ describe('a cluster of three', () => {
   it.each([
     ['restart lab', ['restart']],
     ['uninstall lab --confirm lab', ['hurry after 0.25 s', 'stop']],
-    ['certs rotate-ca lab --lost --to self-signed', ['hurry after 0.25 s', 'restart']],
+    ...variants(['certs rotate-ca lab --lost --to self-signed', ['hurry after 0.25 s', 'restart']]),
   ])('hurries a stop only if no member stays up: %s', async (command, expected) => {
     expect(await listStops(cluster, command)).toEqual(expected);
   });

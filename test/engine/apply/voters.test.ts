@@ -3,6 +3,7 @@ import { expect, it } from 'vitest';
 import { READ_NEWEST_SNAPSHOT } from '../../../src/engine/apply/voters.ts';
 import { encodeMessage } from '../../../src/etcd/protobuf.ts';
 import { FakeCluster, START } from '../../support/fake-cluster.ts';
+import { variants } from '../../support/variants.ts';
 
 const cluster = new FakeCluster('built');
 const NAMES = ['pi1', 'pi2', 'pi3'] as const;
@@ -42,9 +43,14 @@ function arrange(version: string, voters: { now: number; restarted?: number; for
 
 it.each([
   ['leaves a sound snapshot alone', '3.6.18', { now: 3 }, ['start']],
-  ['leaves another version alone', '3.7.5', { now: 1 }, ['start']],
+  ...variants(['leaves another version alone', '3.7.5', { now: 1 }, ['start']]),
   ['replaces a faulty snapshot first', '3.6.18', { now: 1, forced: 3 }, ['snapshot', 'start']],
-  ['replaces the faulty snapshot that it causes', '3.6.18', { now: 3, restarted: 1, forced: 3 }, ['start', 'snapshot']],
+  ...variants([
+    'replaces the faulty snapshot that it causes',
+    '3.6.18',
+    { now: 3, restarted: 1, forced: 3 },
+    ['start', 'snapshot'],
+  ]),
 ])('a restart %s', async (_, version, voters, expected) => {
   const events = arrange(version, voters);
   await cluster.expectRun('restart lab --yes', 0, 'Restarted 3 members');

@@ -77,7 +77,7 @@ describe('an operation that waits for a signature', () => {
     expect(existsSync(join(cluster.path, 'etcd-app/app-key.pem'))).toBe(line.includes('--client app'));
   });
 
-  it('keeps a new program’s run open in the app until its own certificate arrives', async () => {
+  variant('keeps a new program’s run open in the app until its own certificate arrives', async () => {
     await expectExit('handoff program lab --client earlier', 4);
     await expectExit('handoff program lab --client app', 4);
     const onEvent = (event: RunEvent) => void (event.type === 'waiting' && event.host === 'controller' && sign());
@@ -86,7 +86,7 @@ describe('an operation that waits for a signature', () => {
     expect(existsSync(join(cluster.path, 'etcd-app/app-key.pem'))).toBe(true);
   });
 
-  it.each([
+  variant.each([
     ['certs renew lab --all', 'pi1/'],
     ['certs revoke lab root', 'client/'],
   ])('requests nothing twice if the certificates arrive in two batches: %s', async (line, first) => {
@@ -165,13 +165,13 @@ describe('after a theft', () => {
     expect(await isThiefIn()).toBe(false);
   });
 
-  it('the wait can be given up for a self-signed CA, also from a plain rotate-ca', async () => {
+  variant('the wait can be given up for a self-signed CA, also from a plain rotate-ca', async () => {
     await expectExit(await offer(other), 4);
     await expectNewCa((await expectExit('certs rotate-ca lab', 4)).next.at(-1));
     expect([await isThiefIn(), await cluster.state.requests.read()]).toEqual([false, {}]);
   });
 
-  it('an intermediate whose parent’s key is gone leads to a self-signed CA', async () => {
+  variant('an intermediate whose parent’s key is gone leads to a self-signed CA', async () => {
     await save('root.pem', root.pem);
     await save('root.key', exportPrivateKey(root.key));
     const files = `certFile: ${cluster.path}/root.pem, keyFile: ${cluster.path}/root.key`;

@@ -1,3 +1,4 @@
+import { difference } from 'es-toolkit/array/difference';
 import { expect, it } from 'vitest';
 import { FEATURES } from '../../../src/features/index.ts';
 import { ROWS } from './rows.ts';
@@ -12,23 +13,6 @@ it('has a row for every operation and command', () => {
   expect(kinds.filter((kind) => !covered.includes(kind))).toEqual([]);
 });
 
-const VARIANTS = [
-  'settings: one field',
-  'restart',
-  'upgrade',
-  'members: add',
-  'members: replace',
-  'rotate-ca: at once',
-  'restore-keys',
-  'recovery-kit',
-  'save-daily',
-  'stop-daily',
-  'connect',
-  'disconnect',
-  'handoff: a new client',
-  'uninstall',
-  'resume: a revocation',
-  'settings',
-];
+const QUICK = ['replay', 'restart: two members', 'pull', 'members: remove', 'restore', 'save-snapshot', 'defrag'];
 
-testEveryOperation('self-signed', {}, VARIANTS);
+testEveryOperation('self-signed', {}, difference(Object.keys(ROWS), QUICK));

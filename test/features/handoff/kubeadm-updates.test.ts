@@ -41,7 +41,7 @@ describe('the pod network', () => {
     for (const host of ['pi1', 'pi2'] as const) expect(read(host, CONFIG)).toContain('podSubnet: 10.244.0.0/16');
   });
 
-  it('gets a warning if Kubernetes was created with another', async () => {
+  variant('gets a warning if Kubernetes was created with another', async () => {
     await connect(`pi1 ${NETWORK}`);
     startKubernetes('pi1');
     expect(await connect('pi1 --json')).not.toContain('pod-network-unused');
@@ -78,7 +78,7 @@ describe('the API server’s endpoints', () => {
   });
 });
 
-it('a restore prints the restart of each control plane, and installs its script if that is missing', async () => {
+variant('a restore prints the restart of each control plane, and installs its script if that is missing', async () => {
   await connect('pi1,pi2');
   // Earlier releases did not write it, and their clusters must not drift.
   cluster.hosts.pi1.files.delete('/etc/kubernetes/etcd-lab.sh');
@@ -116,14 +116,14 @@ describe('the shared address', () => {
     expect(await run('replay lab')).not.toContain('k8s.home');
   });
 
-  it('stays if another host is gone', async () => {
+  variant('stays if another host is gone', async () => {
     await connect('pi1,pi2');
     startKubernetes('pi1');
     cluster.hosts.pi2.refusesLogins = true;
     expect(await run('member remove lab pi2', '--hosts pi1\n')).not.toContain('--control-plane-endpoint');
   });
 
-  it('is set before a second host joins a control plane without one', async () => {
+  variant('is set before a second host joins a control plane without one', async () => {
     await connect('pi1');
     startKubernetes('pi1');
     expect(await connect('pi1,pi2')).toMatch(/etcd-lab.sh address.*token create/s);

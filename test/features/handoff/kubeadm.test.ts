@@ -1,6 +1,7 @@
 /** Whether a host gets kubeadm's init or the join. Kubernetes is a fake; test/lab/kubeadm-join.test.ts has the real one. */
 import { describe, expect, it } from 'vitest';
 import type { Name } from '../../support/fake-cluster.ts';
+import { variant } from '../../support/variants.ts';
 import { OTHER, setUpCluster } from './connected-cluster.ts';
 
 const { cluster, run } = setUpCluster();
@@ -24,7 +25,7 @@ function expectJoin(printed: string, ...parts: string[]): void {
 }
 
 describe('a replaced control plane host', () => {
-  it.each([
+  variant.each([
     ['pi2', 'pi1', '--print-join-command'],
     ['pi1', 'pi2', '--discovery-file'],
   ] as const)('%s joins through %s', async (lost, other, flag) => {
@@ -51,7 +52,7 @@ describe('a new control plane host', () => {
     expectJoin(await run('member add lab pi4'), 'To join pi4');
   });
 
-  it('gets no init while the host that runs Kubernetes cannot be reached', async () => {
+  variant('gets no init while the host that runs Kubernetes cannot be reached', async () => {
     await connect(OTHER);
     addData();
     cluster.hosts.pi4.refusesLogins = true;

@@ -6,6 +6,7 @@ import { expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { operateInApp } from '../../support/app.ts';
 import { FakeCluster } from '../../support/fake-cluster.ts';
+import { variant, variants } from '../../support/variants.ts';
 
 const cluster = new FakeCluster('built');
 const { pi1 } = cluster.hosts;
@@ -36,7 +37,7 @@ it('opens the port after consent, and prints only the job to standard output', a
   await cluster.expectRun('plan lab', 0, []);
 });
 
-it('opens the port in the app, and shows the job', async () => {
+variant('opens the port in the app, and shows the job', async () => {
   const { summary } = await operateInApp(cluster, { kind: 'open-metrics', showsJob: true }, { accepts: true });
   expect([isOpen(), summary]).toEqual([true, expect.stringContaining(':2381')]);
 });
@@ -56,19 +57,20 @@ it('keeps the port closed if the user names a client', async () => {
   expect([isOpen(), hasKey()]).toEqual([false, true]);
 });
 
-it.each(['certs revoke lab prometheus --remove', 'handoff prometheus lab --disconnect', 'replay lab'])(
-  'ends the access of a Prometheus that has moved to the port with %s',
-  async (command) => {
-    await cluster.edit(/^snapshots:/m, `certificates: { clients: [{ commonName: root }${CLIENT}] }\nsnapshots:`);
-    await cluster.expectRun('handoff prometheus lab --hosts pi1 --no-check --yes', 0, []);
-    expect(hasKey()).toBe(true);
-    await cluster.edit(/^etcd:/m, 'etcd:\n  metricsUrl: http://0.0.0.0:2381');
-    await cluster.expectRun('replay lab --yes', 0, []);
-    await cluster.expectRun('handoff prometheus lab --no-check', 0, 'certs revoke lab prometheus --remove');
-    if (command === 'replay lab') await cluster.edit(new RegExp(CLIENT), '');
-    await cluster.expectRun(`${command} --yes`, 0, []);
-    expect((await cluster.state.read()).resolved?.revoked).toMatchObject([{ client: 'prometheus' }]);
-    if (command !== 'handoff prometheus lab --disconnect')
-      expect(await cluster.show('handoff prometheus lab --no-check')).not.toContain('certs revoke');
-  },
-);
+it.each([
+  ...variants('certs revoke lab prometheus --remove'),
+  ...variants('handoff prometheus lab --disconnect'),
+  'replay lab',
+])('ends the access of a Prometheus that has moved to the port with %s', async (command) => {
+  await cluster.edit(/^snapshots:/m, `certificates: { clients: [{ commonName: root }${CLIENT}] }\nsnapshots:`);
+  await cluster.expectRun('handoff prometheus lab --hosts pi1 --no-check --yes', 0, []);
+  expect(hasKey()).toBe(true);
+  await cluster.edit(/^etcd:/m, 'etcd:\n  metricsUrl: http://0.0.0.0:2381');
+  await cluster.expectRun('replay lab --yes', 0, []);
+  await cluster.expectRun('handoff prometheus lab --no-check', 0, 'certs revoke lab prometheus --remove');
+  if (command === 'replay lab') await cluster.edit(new RegExp(CLIENT), '');
+  await cluster.expectRun(`${command} --yes`, 0, []);
+  expect((await cluster.state.read()).resolved?.revoked).toMatchObject([{ client: 'prometheus' }]);
+  if (command !== 'handoff prometheus lab --disconnect')
+    expect(await cluster.show('handoff prometheus lab --no-check')).not.toContain('certs revoke');
+});

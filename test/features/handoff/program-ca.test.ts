@@ -5,6 +5,7 @@ import { beforeAll, expect, it } from 'vitest';
 import { inspectCertificates } from '../../../src/pki/certificate.ts';
 import { caExtensions, DAY, makeCertificate } from '../../pki/certificates.ts';
 import { FakeCluster } from '../../support/fake-cluster.ts';
+import { variant } from '../../support/variants.ts';
 
 const cluster = new FakeCluster('empty', { members: ['pi1'] });
 const at = (name: string) => join(cluster.path, name);
@@ -37,7 +38,7 @@ it('gives the root to Patroni and says so, but not to K3s or the members', async
   await cluster.expectRun('plan lab --json', 0, '"actions":[]');
 });
 
-it('replaces the root in Patroni’s file with the CA', async () => {
+variant('replaces the root in Patroni’s file with the CA', async () => {
   await run('handoff patroni lab --hosts pi1 --no-check');
   await run('certs rotate-ca lab --to self-signed');
   expect(listRoots(read(PATRONI_CA))).toContain('Home Root');

@@ -7,6 +7,7 @@ import { formatChange } from '../../../src/plan/applied/changes.ts';
 import type { Action } from '../../../src/plan/types.ts';
 import { expectMenu, operateInApp } from '../../support/app.ts';
 import { FakeCluster } from '../../support/fake-cluster.ts';
+import { variant } from '../../support/variants.ts';
 
 const cluster = new FakeCluster('built');
 
@@ -45,7 +46,7 @@ it('shows the files for a host as a step of that host, with one file in each row
   expect(actions).toMatchObject([{ host: 'pi3', details }]);
 });
 
-it('says a client’s access in words in the plans that limit and remove it', async () => {
+variant('says a client’s access in words in the plans that limit and remove it', async () => {
   await cluster.expectRun('handoff program lab --client blog --out files --yes', 0, []);
   await cluster.expectRun('handoff limit lab blog --prefix /blog/ --yes', 0, ['all keys → read and write /blog/']);
   const removal = { field: '', path: ['certificates', 'clients', 'blog'], to: null };
@@ -57,7 +58,7 @@ it('takes the proposed name and prefix in the plain menu, and names the clients 
   await expectMenu(cluster, lines, 'my-app can read and write /my-app/', 'certificates of root and my-app');
 });
 
-it('offers curl as the test on a host only while no client is limited', async () => {
+variant('offers curl as the test on a host only while no client is limited', async () => {
   const getTest = async (...options: string[]) => {
     const { stdout } = await cluster.run(['handoff', 'program', 'lab', '--host', 'pi1', '--yes', '--json', ...options]);
     return JSON.parse(stdout.trim().split('\n').at(-1) ?? '').testCommand;

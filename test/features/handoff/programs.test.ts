@@ -54,7 +54,7 @@ variant('reports files whose certificate is revoked, until they are written agai
   expect((await list())[0]?.files).toMatchObject([{ state: 'current' }]);
 });
 
-it('limits an existing client without a new certificate, and lifts the limit', async () => {
+variant('limits an existing client without a new certificate, and lifts the limit', async () => {
   await connectApp();
   await run('handoff limit lab app --prefix /a/ --dry-run', 2);
   expect((await list())[0]?.access).toBe('all');
@@ -71,7 +71,7 @@ it('limits an existing client without a new certificate, and lifts the limit', a
   await run('plan lab');
 });
 
-it('restarts the members after a limit, also if the run is interrupted in between and repeated', async () => {
+variant('restarts the members after a limit, also if the run is interrupted in between and repeated', async () => {
   cluster.etcd.users = new MemoryUsers();
   await connectApp();
   const limit = 'handoff limit lab app --prefix /a/ --yes';
@@ -96,7 +96,7 @@ it('refuses to remove a client before the program that uses it', async () => {
   expect(await list()).toEqual([]);
 });
 
-it('refuses a name that is both a client and a program with another client', async () => {
+variant('refuses a name that is both a client and a program with another client', async () => {
   await connectApp();
   await run('handoff program lab --client k3s --out k3s');
   await run('handoff k3s lab --client app --hosts pi1 --no-check');
@@ -141,7 +141,7 @@ it('removes a program, revokes its certificate, and can do so again', async () =
   await run('plan lab');
 });
 
-it('removes a connected program with its files, its client and its entry', async () => {
+variant('removes a connected program with its files, its client and its entry', async () => {
   await run('handoff k3s lab --hosts pi1 --no-check');
   const key = '/etc/rancher/k3s/etcd/client-key.pem';
   expect(cluster.hosts.pi1.files.has(key)).toBe(true);
@@ -178,7 +178,7 @@ variant('closes the metrics port when Prometheus is removed', async () => {
   await run('plan lab');
 });
 
-it('limits, writes and removes a program in the plain menu', async () => {
+variant('limits, writes and removes a program in the plain menu', async () => {
   await connectApp();
   await rm(join(cluster.path, 'files/ca.pem'));
   const lines = ['5', 'programs', 'app', 'limit', '', 'y', 'write', 'remove', 'y', '<'];

@@ -8,7 +8,7 @@ import { createAppServices } from '../../../src/commands/app/services.ts';
 import { fakeIo } from '../../commands/app/fake-io.ts';
 import { expectMenu, operateInApp } from '../../support/app.ts';
 import { FakeCluster, START } from '../../support/fake-cluster.ts';
-import { variants } from '../../support/variants.ts';
+import { variant, variants } from '../../support/variants.ts';
 
 const cluster = new FakeCluster('built');
 const RESTART = 'etcd-wizard restart lab';
@@ -75,7 +75,7 @@ it.each([
   expect(await listMarks()).toEqual([]);
 });
 
-it('shows a rotation that waits between its phases, without a change of exit codes', async () => {
+variant('shows a rotation that waits between its phases, without a change of exit codes', async () => {
   const command = 'etcd-wizard certs rotate-ca lab';
   await cluster.expectRun('certs rotate-ca lab --yes', 0, 'phase 1 of 3');
   for (const line of ['health lab', 'doctor lab']) await cluster.expectRun(line, 0, ['phase 1 of 3', command]);

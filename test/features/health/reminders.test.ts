@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import ssh2 from 'ssh2';
 import { expect, it } from 'vitest';
 import { FakeCluster } from '../../support/fake-cluster.ts';
+import { variant } from '../../support/variants.ts';
 
 const cluster = new FakeCluster('built');
 const OUTDATED = 'is out of date';
@@ -22,7 +23,7 @@ it('leaves the reminder after an ordinary change to a cluster that serves', asyn
   expect(await cluster.expectRun('health lab', 1, 'no quorum')).not.toContain(OUTDATED);
 });
 
-it('reminds the user once a CA rotation has ended', async () => {
+variant('reminds the user once a CA rotation has ended', async () => {
   await exportPack();
   expect(await cluster.expectRun('certs rotate-ca lab --yes', 0, 'phase 1 of 3')).not.toContain(OUTDATED);
   await cluster.expectRun('certs rotate-ca lab --all-phases --yes', 0, OUTDATED);

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { expectMenu } from '../../support/app.ts';
 import { FakeCluster, START } from '../../support/fake-cluster.ts';
 import { typing } from '../../support/home.ts';
-import { variants } from '../../support/variants.ts';
+import { variant, variants } from '../../support/variants.ts';
 
 const cluster = new FakeCluster('built', { members: ['pi1'] });
 const listVoters = () => cluster.etcd.members.filter(({ isLearner }) => !isLearner).map(({ name }) => name);
@@ -21,7 +21,7 @@ it('adds several members one after another, with one confirmation', async () => 
   await cluster.expectRun('plan lab --json', 0, '"actions":[]');
 });
 
-it.each(['pi2', ...variants('pi3')] as const)(
+variant.each(['pi2', ...variants('pi3')] as const)(
   'resumes with all hosts after an interruption at the start of %s',
   async (name) => {
     await addHosts();

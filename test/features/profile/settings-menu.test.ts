@@ -8,6 +8,7 @@ import { FIXED, openSettings } from '../../../src/wizard/settings.ts';
 import { expectMenu } from '../../support/app.ts';
 import { FakeCluster } from '../../support/fake-cluster.ts';
 import { typing } from '../../support/home.ts';
+import { variant } from '../../support/variants.ts';
 
 const cluster = new FakeCluster('built');
 const readProfile = () => readFile(join(cluster.path, '.config/etcd-wizard/profiles/lab.yaml'), 'utf8');
@@ -36,7 +37,7 @@ it('keeps the changes if the user does not want to discard them', async () => {
   expect(await readProfile()).toContain('snapshot-count: 5000');
 });
 
-it('returns to the settings if the hosts’ etcd lacks a flag', async () => {
+variant('returns to the settings if the hosts’ etcd lacks a flag', async () => {
   const lines = ['settings', flagsRow, 'debug=true', '', flagsRow, 'snapshot-count=5000', '', 'y'];
   await cluster.expectRun('--plain', 0, 'does not recognize etcd.extraArgs.debug', typing('lab', ...lines, '<', 'q'));
   expect(parse(await readProfile()).etcd.extraArgs).toEqual({ 'snapshot-count': 5000 });

@@ -3,6 +3,7 @@ import { cp, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeEach, expect, it } from 'vitest';
 import { RECORD_FILE } from '../../../src/plan/applied/record.ts';
+import { variant } from '../../support/variants.ts';
 import { setUpTwoComputers } from './two-computers.ts';
 
 const { cluster, first, addName } = setUpTwoComputers();
@@ -39,7 +40,7 @@ it('applies an edit and its revert', async () => {
   await runJob('replay ./git.yaml', 0, '"from":"attic"');
 });
 
-it('applies the revert of a change that was made elsewhere and then committed', async () => {
+variant('applies the revert of a change that was made elsewhere and then committed', async () => {
   await addName();
   await commit();
   await runJob('replay ./git.yaml');
@@ -50,18 +51,18 @@ it('applies the revert of a change that was made elsewhere and then committed', 
   await runJob('replay ./git.yaml', 0, '"from":["etcd.home"],"to":null');
 });
 
-it('stays outdated after a renewal that kept the newer setting', async () => {
+variant('stays outdated after a renewal that kept the newer setting', async () => {
   await addName();
   await runJob('certs renew ./git.yaml --all', 0, '"settings-differ"');
   await runJob('plan ./git.yaml', 1, OUTDATED);
 });
 
-it('does not reconnect a program that was disconnected outside of a run', async () => {
+variant('does not reconnect a program that was disconnected outside of a run', async () => {
   await first('handoff k3s lab --disconnect');
   await runJob('replay ./git.yaml', 1, OUTDATED);
 });
 
-it('takes nothing away if the record has no history, but applies other edits', async () => {
+variant('takes nothing away if the record has no history, but applies other edits', async () => {
   await addName();
   for (const { files } of [cluster.hosts.pi1, cluster.hosts.pi2, cluster.hosts.pi3]) {
     const file = files.get(RECORD_FILE) ?? expect.fail();

@@ -5,6 +5,7 @@ import { parseCrl } from '../../../src/pki/crl.ts';
 import { RECORD_FILE } from '../../../src/plan/applied/record.ts';
 import { ADDRESSES, FakeCluster, type Name, PORTS } from '../../support/fake-cluster.ts';
 import { MemoryUsers } from '../../support/memory-users.ts';
+import { variant } from '../../support/variants.ts';
 
 const cluster = new FakeCluster('built');
 const LIST = '/etc/etcd/revoked.crl';
@@ -37,7 +38,7 @@ it('revokes a removed client, closes its connections, and gives it a new certifi
   expect(await addClient()).not.toBe(serial);
 });
 
-it('closes the connections of the last limited client before authentication goes off', async () => {
+variant('closes the connections of the last limited client before authentication goes off', async () => {
   cluster.etcd.users = new MemoryUsers();
   await addClient('access: [{ prefix: /app/, may: read }]');
   await cluster.configure();
@@ -70,7 +71,7 @@ it('revokes nothing that stays, whatever the record claims', async () => {
   expect(listRevoked('pi1')).toEqual(serials);
 });
 
-it('revokes a replaced member only if its successor has other certificates', async () => {
+variant('revokes a replaced member only if its successor has other certificates', async () => {
   const serials = listSerials('pi3').sort();
   await run('member replace lab pi3');
   expect(listRevoked('pi1')).toEqual([]);
@@ -91,7 +92,7 @@ it('replaces a program’s certificate on the host that stays before it revokes 
   await expectNothingToDo();
 });
 
-it('waits with that while the host that stays is off', async () => {
+variant('waits with that while the host that stays is off', async () => {
   await run(`handoff k3s lab --no-check --hosts pi1,root@${ADDRESSES.pi4}:${PORTS.ssh}`);
   const serial = readSerial('pi4', K3S);
   cluster.hosts.pi4.refusesLogins = true;
@@ -106,7 +107,7 @@ it('waits with that while the host that stays is off', async () => {
   await expectNothingToDo();
 });
 
-it('revokes a program’s certificate on the old disk of a reinstalled member, and only then', async () => {
+variant('revokes a program’s certificate on the old disk of a reinstalled member, and only then', async () => {
   await run('handoff k3s lab --no-check --hosts pi1,pi3');
   const serial = readSerial('pi3', K3S);
   await run('member replace lab pi3');
@@ -125,7 +126,7 @@ it('does not remove the client of a program that is still connected', async () =
   expect(listRevoked('pi1')).toEqual([]);
 });
 
-it('restarts the members of an older cluster while the one that leaves still votes', async () => {
+variant('restarts the members of an older cluster while the one that leaves still votes', async () => {
   await cluster.dropRevocationLists();
   const serials = listSerials('pi3').sort();
   const output = await run('member remove lab pi3', 0, RESTART);

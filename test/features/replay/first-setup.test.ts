@@ -1,7 +1,7 @@
 /** Which edits count after a first setup has failed, when the members have no record yet. On fake hosts. */
 import { expect, it } from 'vitest';
 import { START } from '../../support/fake-cluster.ts';
-import { variants } from '../../support/variants.ts';
+import { variant, variants } from '../../support/variants.ts';
 import { setFields } from '../pending-edits.ts';
 import { Disaster } from '../rescue/disaster.ts';
 
@@ -26,7 +26,7 @@ async function failSetup(...names: readonly (typeof MEMBERS)[number][]): Promise
   cluster.failures.clear();
 }
 
-it.each([['run', []], ...variants(['are stopped', MEMBERS])] as const)(
+variant.each([['run', []], ...variants(['are stopped', MEMBERS])] as const)(
   'leaves an edit to a replay if members have started, and %s',
   async (_, stopped) => {
     await failSetup('pi3');

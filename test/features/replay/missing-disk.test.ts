@@ -5,7 +5,7 @@ import { RECORD_FILE } from '../../../src/plan/applied/record.ts';
 import type { Resolved } from '../../../src/plan/controller-state.ts';
 import { record } from '../../hosts/discovery/report.ts';
 import { ADDRESSES, type Name } from '../../support/fake-cluster.ts';
-import { variants } from '../../support/variants.ts';
+import { variant, variants } from '../../support/variants.ts';
 import { setFields } from '../pending-edits.ts';
 import { Disaster } from '../rescue/disaster.ts';
 
@@ -54,16 +54,19 @@ describe('a disk that is only in /etc/fstab', () => {
     expect([findings, next]).toEqual([['disk-missing'], ['replay lab', 'profile edit lab', 'plan lab']]);
   });
 
-  it('is not mounted over the data by a restore, which compares that data and goes on in a new folder', async () => {
-    const restore = `snapshot restore lab ${await saveSnapshot()} --over lab`;
-    setDisk('pi2', { isMounted: false, isInFstab: true });
-    await cluster.stopMembers(...MEMBERS);
-    const { findings, output } = await run(restore, 1);
-    expect([findings[0], output.includes("'mount ")]).toEqual(['disk-missing', false]);
-    await setFields(cluster, { 'hosts.1.dataDir': '/srv/etcd' });
-    cluster.disks.set('pi2', { revision: 99 });
-    expect((await run(restore)).losses.find(({ id }) => id === 'newer-data')?.hosts).toEqual(['pi2']);
-  });
+  variant(
+    'is not mounted over the data by a restore, which compares that data and goes on in a new folder',
+    async () => {
+      const restore = `snapshot restore lab ${await saveSnapshot()} --over lab`;
+      setDisk('pi2', { isMounted: false, isInFstab: true });
+      await cluster.stopMembers(...MEMBERS);
+      const { findings, output } = await run(restore, 1);
+      expect([findings[0], output.includes("'mount ")]).toEqual(['disk-missing', false]);
+      await setFields(cluster, { 'hosts.1.dataDir': '/srv/etcd' });
+      cluster.disks.set('pi2', { revision: 99 });
+      expect((await run(restore)).losses.find(({ id }) => id === 'newer-data')?.hosts).toEqual(['pi2']);
+    },
+  );
 
   it('is suspected of hiding the data if it was mounted after the setup', async () => {
     await unplug(...MEMBERS);
@@ -121,7 +124,7 @@ describe('members whose units wait for their disks', () => {
     for (const line of lines.slice(0, 2)) expect((await run(line)).findings).not.toContain('disk-missing');
   });
 
-  it.each([
+  variant.each([
     ['member replace', ['pi2']],
     ['rescue', ['pi2', 'pi3']],
     ...variants(['snapshot restore', MEMBERS]),
@@ -165,7 +168,7 @@ describe('members whose units wait for their disks', () => {
     expect((await run(line.replace('FILE', snapshot), 1)).findings[0]).toBe('disk-missing');
   });
 
-  it('may retire the disk: data in its place counts once the unit is gone', async () => {
+  variant('may retire the disk: data in its place counts once the unit is gone', async () => {
     setDisk('pi2', { isMounted: false, isInFstab: false });
     await cluster.stopMembers('pi2');
     expect((await run('replay lab', 1)).findings[0]).toBe('disk-missing');
@@ -175,7 +178,7 @@ describe('members whose units wait for their disks', () => {
     expect(Object.keys(disks)).toHaveLength(2);
   });
 
-  it('can be uninstalled without the disk, and set up again without it', async () => {
+  variant('can be uninstalled without the disk, and set up again without it', async () => {
     await unplug('pi2');
     expect((await run('uninstall lab --confirm lab')).findings).toContain('disk-missing');
     await run('plan lab', 2);

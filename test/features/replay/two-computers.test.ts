@@ -5,6 +5,7 @@ import { expect, it } from 'vitest';
 import { RECORD_FILE } from '../../../src/plan/applied/record.ts';
 import { readLastApplied, saveLastApplied } from '../../../src/state/last-applied.ts';
 import { operateInApp } from '../../support/app.ts';
+import { variant } from '../../support/variants.ts';
 import { setUpTwoComputers } from './two-computers.ts';
 
 const { cluster, first, second, addName } = setUpTwoComputers();
@@ -27,7 +28,7 @@ it('stops before it undoes a change, and takes it over without losing its own ed
   await first('plan lab');
 });
 
-it('records the change of a run that was killed after its last action', async () => {
+variant('records the change of a run that was killed after its last action', async () => {
   const { hosts, state } = cluster;
   const record = hosts.pi1.files.get(RECORD_FILE) ?? expect.fail();
   const seen = (await readLastApplied(state)) ?? expect.fail();

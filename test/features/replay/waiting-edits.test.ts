@@ -101,7 +101,7 @@ it('takes the edit that its own stop has advised, and no other', async () => {
   expect(countFlags()).toBe(0);
 });
 
-it('gives a first backup schedule only to the new member', async () => {
+variant('gives a first backup schedule only to the new member', async () => {
   const listScheduled = () => Object.values(cluster.hosts).map(({ files }) => files.has(SNAPSHOTS.settings));
   await set({ ...PI4, snapshots: {} });
   await run('member add lab pi4');
@@ -110,7 +110,7 @@ it('gives a first backup schedule only to the new member', async () => {
   expect(listScheduled()).toEqual([false, false, false, true]);
 });
 
-it('issues no new certificate when it revokes a client whose line was deleted', async () => {
+variant('issues no new certificate when it revokes a client whose line was deleted', async () => {
   await run('handoff program lab --client app');
   await set({ 'certificates.clients': [{ commonName: 'root' }] });
   const { output, findings } = await run('certs revoke lab app');
@@ -118,7 +118,7 @@ it('issues no new certificate when it revokes a client whose line was deleted', 
   expect(findings).not.toContain('settings-differ');
 });
 
-it('does not reconnect a program that was disconnected while the members refused logins', async () => {
+variant('does not reconnect a program that was disconnected while the members refused logins', async () => {
   await run(`handoff k3s lab --hosts root@${ADDRESSES.pi4}:${PORTS.ssh} --no-check`);
   for (const name of MEMBERS) cluster.hosts[name].refusesLogins = true;
   await cluster.expectRun('handoff k3s lab --disconnect --yes --json', 4, '"revocation-unfinished"');
@@ -145,7 +145,7 @@ variant('keeps the requests that an offline CA is signing for a waiting edit', a
   expect(Object.keys((await cluster.state.read()).requests ?? {})).toEqual(['client/app']);
 });
 
-it('resumes a failed setup of alerts without the other edits', async () => {
+variant('resumes a failed setup of alerts without the other edits', async () => {
   await set(FLAG);
   cluster.failures.set('pi2', 'watch.sh first');
   const { next } = await run('notify lab --to command:/bin/tell', 4);
@@ -174,7 +174,7 @@ it('does not report a lost quorum because of a port that waits', async () => {
   expect((await cluster.try('health lab --once')).code).toBe(6);
 });
 
-it('opens the metrics port that Prometheus is to use', async () => {
+variant('opens the metrics port that Prometheus is to use', async () => {
   await set({ 'etcd.metricsUrl': 'http://0.0.0.0:2381', ...FLAG });
   await run('handoff prometheus lab --hosts pi1 --no-check');
   expect([readConfigurations()[0]?.includes('0.0.0.0:2381'), countFlags()]).toEqual([true, 0]);
@@ -186,7 +186,7 @@ variant('moves only the replaced member to an edited data directory', async () =
   expect(readConfigurations().map((text) => text?.includes('/srv/etcd'))).toEqual([false, true, false]);
 });
 
-it('grants the requested prefix if the profile lists it without a replay', async () => {
+variant('grants the requested prefix if the profile lists it without a replay', async () => {
   cluster.etcd.users = new MemoryUsers();
   onTestFinished(() => {
     cluster.etcd.users = undefined;
@@ -197,7 +197,7 @@ it('grants the requested prefix if the profile lists it without a replay', async
   await run('plan lab');
 });
 
-it('does not keep the old version’s defaults in an upgrade', async () => {
+variant('does not keep the old version’s defaults in an upgrade', async () => {
   await cluster.wipe();
   for (const name of MEMBERS) cluster.installed.set(name, '3.4.99');
   cluster.candidate = '3.5.99';
@@ -248,7 +248,7 @@ describe('limits that are off', () => {
   });
 });
 
-it('rescues the data from the folder in effect into the profile’s folder', async () => {
+variant('rescues the data from the folder in effect into the profile’s folder', async () => {
   await cluster.loseMajority();
   await set({ 'etcd.dataDir': '/srv/pending', 'hosts.0.dataDir': '/srv/pending' });
   const answer = vi.spyOn(cluster.hosts.pi1, 'answer');
@@ -258,7 +258,7 @@ it('rescues the data from the folder in effect into the profile’s folder', asy
   expect(readConfigurations()[0]).toContain('/srv/pending');
 });
 
-it('lets edits wait while a fix rewrites the missing configuration of every member', async () => {
+variant('lets edits wait while a fix rewrites the missing configuration of every member', async () => {
   await cluster.stopMembers(...MEMBERS);
   for (const name of MEMBERS) cluster.hosts[name].files.delete('/etc/etcd/etcd.conf');
   await set(FLAG);
@@ -267,7 +267,7 @@ it('lets edits wait while a fix rewrites the missing configuration of every memb
 });
 
 describe('a restore', () => {
-  it('is not stopped by a field that another computer has changed, too', async () => {
+  variant('is not stopped by a field that another computer has changed, too', async () => {
     const restore = await saveSnapshot();
     await replayElsewhere({ 'etcd.metricsUrl': 'http://127.0.0.1:2391' });
     await set({ 'etcd.metricsUrl': 'http://127.0.0.1:2392' });

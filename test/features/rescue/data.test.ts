@@ -24,7 +24,7 @@ describe('a rescue', () => {
     },
   );
 
-  it.each([
+  variant.each([
     ['pi1', 41, 40],
     ['pi2', 40, 41],
   ])('takes the disk with the higher Raft index at equal revisions: %s', async (member, first, second) => {
@@ -73,7 +73,7 @@ describe('a rescue', () => {
     expect(await cluster.try(`${next.at(-1)} --yes`)).toMatchObject({ code: 0 });
   });
 
-  it('sets Patroni’s leader key aside and bumps the revision, as a restore does', async () => {
+  variant('sets Patroni’s leader key aside and bumps the revision, as a restore does', async () => {
     cluster.etcd.keys.set('/service/db/initialize', '7000000000000000001').set('/service/db/leader', 'db1');
     await cluster.loseMajority();
     const { pi1 } = cluster.hosts;
@@ -90,7 +90,7 @@ describe('a rescue', () => {
   });
 });
 
-it('a rescue with a profile from before a restore leads through a pull', async () => {
+variant('a rescue with a profile from before a restore leads through a pull', async () => {
   const folders = ['.config', '.local'].map((name) => join(cluster.path, name));
   for (const folder of folders) await cp(folder, `${folder}.kit`, { recursive: true });
   await cluster.expectRun(`snapshot restore lab ${await cluster.saveBackup({ revision: 5 })} --over lab --yes`, 0, []);
@@ -125,7 +125,7 @@ describe('a rescue with a backup', () => {
     expect(await rescueWith({ revision: 30 })).toMatchObject({ code: 0, revision: 30 });
   });
 
-  it('is not misled by the earlier members that a restore with etcd 3.4 leaves in the data', async () => {
+  variant('is not misled by the earlier members that a restore with etcd 3.4 leaves in the data', async () => {
     const token = (await cluster.state.read()).resolved?.token;
     const founder = createHash('sha1').update(`https://pi1:2380${token}`).digest().readBigUInt64BE();
     cluster.disks.set('pi1', { revision: 9, memberIds: [founder] });
@@ -162,7 +162,7 @@ describe('a rescue replaces the CA', () => {
     expect(await listSteps()).toEqual({ code: 2, hasNewCa: true });
   });
 
-  it('only on request if its files were on a lost host', async () => {
+  variant('only on request if its files were on a lost host', async () => {
     const existing = '{ certFile: ~/ca.pem, keyFile: ~/key.pem, host: pi3 }';
     await cluster.edit(/fingerprint: .*/, `source: existing\n  existing: ${existing}`);
     for (const name of ['ca-key.pem', 'peer-ca-key.pem', 'last-applied.json'])

@@ -42,7 +42,7 @@ describe('an interrupted rescue', () => {
     expect(await cluster.listRescued()).toEqual([expect.stringContaining('-r40-')]);
   });
 
-  it.each([['its data was replaced', PLACE], ...variants(['it was started', START])])(
+  variant.each([['its data was replaced', PLACE], ...variants(['it was started', START])])(
     'goes on without being told the lost hosts again, after %s',
     async (_, script) => {
       await interruptAt(script);
@@ -90,7 +90,7 @@ describe('an interrupted rescue', () => {
     expect(await readRecord()).toBeDefined();
   });
 
-  it.each([
+  variant.each([
     ['the member was stopped', STOP],
     ['its data was moved aside', ' is there already'],
   ])('of release 1.4.0 is finished with newly restored data, after %s', async (_, script) => {
@@ -137,7 +137,7 @@ describe('after a rescue', () => {
     expect({ code, ...JSON.parse(output) }).toMatchObject({ code: 3, state: 'degraded', returnedHosts: ['pi2'] });
   });
 
-  it('another cluster’s etcd at a lost host’s address is only a warning', async () => {
+  variant('another cluster’s etcd at a lost host’s address is only a warning', async () => {
     await rescue();
     const { certificatePem, keyPem } = await (await makeAuthority()).issue({ role: 'server' });
     await servePeerPort({ cert: certificatePem, key: keyPem });
@@ -147,7 +147,7 @@ describe('after a rescue', () => {
     expect(await cluster.try('health lab --once')).toMatchObject({ code: 0 });
   });
 
-  it('a host that is added again gets its DNS names back', async () => {
+  variant('a host that is added again gets its DNS names back', async () => {
     await cluster.edit(/name: pi3\n/, 'name: pi3\n    dnsNames: [etcd3.home, pi3.home]\n');
     await cluster.lose('pi2');
     await cluster.lose('pi3');

@@ -1,6 +1,7 @@
 /** When a rescue refuses, and the nearest case in which it goes on. The hosts and etcd are fakes. */
 import { describe, expect, it } from 'vitest';
 import { operateInApp } from '../../support/app.ts';
+import { variant } from '../../support/variants.ts';
 import { Disaster, RESCUE } from './disaster.ts';
 
 const cluster = new Disaster();
@@ -18,7 +19,7 @@ describe('a rescue', () => {
     expect(await cluster.try('plan lab')).toMatchObject({ code: 0 });
   });
 
-  it('gives no such warning if the lost hosts were reinstalled', async () => {
+  variant('gives no such warning if the lost hosts were reinstalled', async () => {
     await cluster.lose('pi2');
     await cluster.stopMembers('pi1');
     await cluster.switchOff('pi3');

@@ -1,6 +1,7 @@
 import { beforeEach, expect, it } from 'vitest';
 import { expectMenu, operateInApp } from '../../support/app.ts';
 import { FakeCluster } from '../../support/fake-cluster.ts';
+import { variant } from '../../support/variants.ts';
 import { type FakeReboots, fakeReboots } from './fake-reboots.ts';
 
 const cluster = new FakeCluster('built');
@@ -20,7 +21,7 @@ it('reboots each host after it has given up the leadership, and locks it again',
   expect(await cluster.state.operations.read()).toEqual([]);
 });
 
-it('stops at a host that refuses the command, and resumes there', async () => {
+variant('stops at a host that refuses the command, and resumes there', async () => {
   fake.behaviors.set('pi3', 'refuses');
   await cluster.expectRun(REBOOT, 4, ['inhibited', 'restart lab --reboot']);
   expect(fake.reboots).toEqual(['pi2']);
@@ -35,7 +36,7 @@ it('does not take a host with the same boot id for rebooted', async () => {
   expect(fake.reboots).toEqual([]);
 });
 
-it('stops at a host that stays off, and only verifies the cluster once it is back', async () => {
+variant('stops at a host that stays off, and only verifies the cluster once it is back', async () => {
   fake.behaviors.set('pi3', 'stays-off');
   const host = cluster.hosts.pi3;
   await cluster
@@ -45,7 +46,7 @@ it('stops at a host that stays off, and only verifies the cluster once it is bac
   expect([fake.reboots, await cluster.state.operations.read()]).toEqual([['pi3'], []]);
 });
 
-it('keeps its progress during the reboot of a single host, and starts over after a day', async () => {
+variant('keeps its progress during the reboot of a single host, and starts over after a day', async () => {
   fake.behaviors.set('pi1', 'refuses');
   await cluster.expectRun(REBOOT, 4, []);
   fake.behaviors.clear();
@@ -72,7 +73,7 @@ it.each([
   expect(fake.reboots).toEqual([]);
 });
 
-it('shows the hosts that need a reboot in the plain menu, and reboots one', async () => {
+variant('shows the hosts that need a reboot in the plain menu, and reboots one', async () => {
   fake.pendingUpdates.add('pi3');
   await expectMenu(cluster, ['members', 'restart', 'Reboot pi3', 'y', '<', '<'], 'pi3 needs a reboot', 'Rebooted pi3.');
   expect(fake.reboots).toEqual(['pi3']);

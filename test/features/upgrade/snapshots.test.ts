@@ -6,6 +6,7 @@ import { planCluster } from '../../../src/plan/plan.ts';
 import { needsSnapshotFirst } from '../../../src/plan/upgrade-snapshot.ts';
 import { healthyWorld, stopMember, stopsOf } from '../../plan/fixtures.ts';
 import { FakeCluster } from '../../support/fake-cluster.ts';
+import { variants } from '../../support/variants.ts';
 
 /** The distribution has replaced etcd under the running members. */
 function plan(running: string, installed: string, allowed: Allowed = {}, stopped?: string) {
@@ -37,7 +38,7 @@ describe('on fake hosts', () => {
 
   it.each([
     ['upgrade lab --snapshots kept', 'kept'],
-    ['replay lab', '.local/state/etcd-wizard/lab/snapshots'],
+    ...variants(['replay lab', '.local/state/etcd-wizard/lab/snapshots']),
   ])('"%s" saves the data once, and says where', async (command, folder) => {
     cluster.candidate = '3.10.0';
     if (command.startsWith('replay'))

@@ -5,6 +5,7 @@ import { expect, it } from 'vitest';
 import { makeAuthority } from '../../../health/cluster.ts';
 import { ADDRESSES, FakeCluster, PORTS } from '../../../support/fake-cluster.ts';
 import { typing } from '../../../support/home.ts';
+import { variant } from '../../../support/variants.ts';
 
 const cluster = new FakeCluster('serving', { clients: ['root', 'dns', 'client-local'] });
 const CLIENTS = '[{ commonName: root }, { commonName: dns, access: [{ prefix: /skydns/, may: read }] }]';
@@ -82,7 +83,7 @@ it.each([
   expect((await readFile(file, 'utf8')).includes('lost-ca.pem')).toBe(written.length === 0);
 });
 
-it('names the folder after the cluster if its profile is given by path', async () => {
+variant('names the folder after the cluster if its profile is given by path', async () => {
   await importProfile(CLIENTS);
   const { cert, key } = cluster.state.clients.paths('dns');
   await writeCorefile(cert, key);
@@ -90,7 +91,7 @@ it('names the folder after the cluster if its profile is given by path', async (
   expect(await listWritten()).toEqual(['etcd-lab-dns']);
 });
 
-it('an undo says that the installed key stays, and how to revoke it', async () => {
+variant('an undo says that the installed key stays, and how to revoke it', async () => {
   await importProfile(CLIENTS);
   const { cert, key } = cluster.state.clients.paths('dns');
   await writeCorefile(cert, key);
@@ -132,7 +133,7 @@ it.each([true, false])('source code gets files only if none beside it work (they
   expect(result, stderr + stdout).toEqual([5, hasCa, hasCa ? [] : ['etcd-lab-dns']]);
 });
 
-it('an unknown program gets all three files, each with its role', async () => {
+variant('an unknown program gets all three files, each with its role', async () => {
   await importProfile('[{ commonName: root }, { commonName: client-local }]');
   const file = join(cluster.path, 'app.conf');
   await writeFile(file, `APP_ETCD_URL=https://${ADDRESSES.pi1}:${PORTS.client}\n`);
@@ -141,7 +142,7 @@ it('an unknown program gets all three files, each with its role', async () => {
   expect(stdout.match(/(?:CA file|certificate|key) \S+\.pem/g), stderr + stdout).toHaveLength(3);
 });
 
-it.each<[string, string[], string[]]>([
+variant.each<[string, string[], string[]]>([
   ['the client that the user chooses and agrees to', ['nosuch', 'dns', 'y', 'y'], ['etcd-lab-dns']],
   ['nothing if the user declines the chosen client’s rights', ['root', 'n', 'y'], []],
   ['nothing if the user only presses Enter', ['', 'y', 'y'], []],

@@ -90,7 +90,7 @@ describe('an edit of shared settings', () => {
     expect(result).toMatchObject({ code: 5, isEdited: false, output: expect.stringContaining('sni: localhost') });
   });
 
-  it('still fits the file after a certificate was renewed in place instead', async () => {
+  variant('still fits the file after a certificate was renewed in place instead', async () => {
     const { certificatePem, keyPem } = await ours.issue({ role: 'client' }, 200);
     const files = { 'app.pem': certificatePem, 'app-key.pem': keyPem, 'ca.key': ours.caKeyPem };
     for (const [name, text] of Object.entries(files)) writeFileSync(at(name), text);
@@ -125,7 +125,7 @@ describe('an edit of shared settings', () => {
     expect(result.isEdited, result.output).toBe(isEdited);
   });
 
-  it('gives the files of a saved cluster only to the connections to that cluster', async () => {
+  variant('gives the files of a saved cluster only to the connections to that cluster', async () => {
     const saved = toJob('etcd', `'${ADDRESSES.pi1}:${PORTS.client}'`, '{ca_file: company.pem}');
     const other = toJob(
       'etcd-staging',
@@ -137,7 +137,7 @@ describe('an edit of shared settings', () => {
     expect(result.after).toContain(other);
   });
 
-  it.each([
+  variant.each([
     ['run --network host', true],
     ['run --network host --volumes-from data', false],
   ])('comes with its mount in "docker %s", or is left to the user', async (verb, isEdited) => {

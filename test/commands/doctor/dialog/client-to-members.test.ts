@@ -11,6 +11,7 @@ import type { DoctorOptions } from '../../../../src/commands/doctor/options.ts';
 import type { ClientResult } from '../../../../src/doctor/route/choose-step.ts';
 import { renderHeader } from '../../../../src/etcd/render.ts';
 import { ADDRESSES, FakeCluster, PORTS } from '../../../support/fake-cluster.ts';
+import { variant } from '../../../support/variants.ts';
 import { fakeIo } from '../../app/fake-io.ts';
 import { describeEtcd } from '../shared-host.ts';
 
@@ -90,7 +91,7 @@ describe('a client of a stopped member', () => {
     expect(end).toMatchObject({ code: 5, hasLoggedIn: false, questions: [expect.stringContaining(LOGIN)] });
   });
 
-  it('leads through an accepted login to all hosts of the saved cluster', async () => {
+  variant('leads through an accepted login to all hosts of the saved cluster', async () => {
     await follow({ isStopped: true, result: UNSAVED, replies: ['y'] });
     expect(cluster.hosts.pi1.connections).toBeGreaterThan(0);
   });
@@ -133,12 +134,12 @@ describe('a command in a container', () => {
     expect(end).toMatchObject({ code: 0, hasLoggedIn: true });
   });
 
-  it('ends with a declined repair of its host’s member', async () => {
+  variant('ends with a declined repair of its host’s member', async () => {
     const end = await follow({ isStopped: true, result: { ...IN_CONTAINER, fault: 'member' } });
     expect([end.code, end.questions.length]).toEqual([5, 1]);
   });
 
-  it('keeps its own finding if the members have nothing to repair', async () => {
+  variant('keeps its own finding if the members have nothing to repair', async () => {
     const end = await follow({ lacksKey: true, result: IN_CONTAINER });
     expect(end).toMatchObject({ code: 5, hasLoggedIn: true });
     expect(end.output).not.toContain('The fault is on a member');

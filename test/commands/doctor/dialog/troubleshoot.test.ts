@@ -4,6 +4,7 @@ import { basename, dirname, join, relative } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { ADDRESSES, FakeCluster, type Name, PORTS } from '../../../support/fake-cluster.ts';
 import { replying, typing } from '../../../support/home.ts';
+import { variant, variants } from '../../../support/variants.ts';
 
 const cluster = new FakeCluster('built');
 
@@ -52,8 +53,8 @@ describe('the test of a client after a pasted error', () => {
   it.each([
     [EXPIRED, '', 'did not occur'],
     ['curl: (60) SSL certificate problem: unable to get local issuer certificate', '', 'did not occur'],
-    ['Error: open /etc/app/key.pem: no such file or directory', '.missing', undefined],
-    ['Error: context deadline exceeded', '.missing', undefined],
+    ...variants(['Error: open /etc/app/key.pem: no such file or directory', '.missing', undefined]),
+    ...variants(['Error: context deadline exceeded', '.missing', undefined]),
   ])('compares "%s" with key%s', async (error, suffix, notice) => {
     await writeClient('pi1', suffix);
     const { stdout, stderr } = await cluster.run(
@@ -64,7 +65,7 @@ describe('the test of a client after a pasted error', () => {
     expect(/did not occur|fails differently/.exec(stdout)?.[0]).toBe(notice);
   });
 
-  it('names no cause for another failure until the user has confirmed how the client runs', async () => {
+  variant('names no cause for another failure until the user has confirmed how the client runs', async () => {
     await writeClient('pi1', '.missing');
     const answer = async (...more: string[]) => {
       const typed = replying('y', 'Another client', './job.sh', ...more);
@@ -75,7 +76,7 @@ describe('the test of a client after a pasted error', () => {
     expect(await answer('Yes')).toEqual([true, true]);
   });
 
-  it('asks for the folder of relative paths, and tests the client there', async () => {
+  variant('asks for the folder of relative paths, and tests the client there', async () => {
     const { ca, cert, key } = cluster.state.clients.paths('root');
     const files = `--cacert ${relative(dirname(key), ca)} --cert ${basename(cert)} --key ${basename(key)}`;
     await writeFile(

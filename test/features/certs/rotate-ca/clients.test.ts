@@ -74,14 +74,17 @@ it('keeps a file with another etcd’s CA, and prints the step that frees it', a
   expect([read('pi4', K3S_CA), read('pi4', CERTIFICATE)]).toEqual([own.pem, await readCurrent()]);
 });
 
-it('offers a plain export if the folder holds other files by now, or 1.6.0 recorded the host without its login', async () => {
-  await copyFile(join(cluster.path, 'home.pem'), join(cluster.path, 'files/my-app.pem'));
-  const log = join(cluster.state.folder, 'issued-clients.ndjson');
-  await writeFile(log, (await readFile(log, 'utf8')).replaceAll(/,"login":"[^"]*"/g, ''));
-  const exports = ['my-app', 'sensor'].map((client) => `certs export lab --client ${client} --out ./${client}`);
-  expect(await listPrinted('certs renew lab --all')).toEqual(expect.arrayContaining(exports));
-  await run('certs renew lab --all', 'yourself: sensor on');
-});
+variant(
+  'offers a plain export if the folder holds other files by now, or 1.6.0 recorded the host without its login',
+  async () => {
+    await copyFile(join(cluster.path, 'home.pem'), join(cluster.path, 'files/my-app.pem'));
+    const log = join(cluster.state.folder, 'issued-clients.ndjson');
+    await writeFile(log, (await readFile(log, 'utf8')).replaceAll(/,"login":"[^"]*"/g, ''));
+    const exports = ['my-app', 'sensor'].map((client) => `certs export lab --client ${client} --out ./${client}`);
+    expect(await listPrinted('certs renew lab --all')).toEqual(expect.arrayContaining(exports));
+    await run('certs renew lab --all', 'yourself: sensor on');
+  },
+);
 
 it('asks for trust before it prints a command that sends new keys to a host after a theft', async () => {
   await runPartly('certs rotate-ca lab --stolen --to self-signed', 'only on hosts that you trust');

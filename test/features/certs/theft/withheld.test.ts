@@ -104,7 +104,7 @@ describe('a withheld member', () => {
     expect([logins?.failure, logins?.unreachable?.hosts, pi3.connections]).toEqual([undefined, ['pi3'], 0]);
   });
 
-  it('passes its name, but not its record, to a replacement at another address', async () => {
+  variant('passes its name, but not its record, to a replacement at another address', async () => {
     await movePi3();
     await cluster.show('member replace ./moved.yaml pi3 --yes --accept-new-host-keys');
     expect([await readWithheld(), pi4.connections > 0, pi3.connections]).toEqual([undefined, true, 0]);
@@ -122,7 +122,7 @@ describe('a withheld member', () => {
     expect(cluster.hosts.pi2.connections).toBe(1);
   });
 
-  it('gets no client files when its removal turns it into a client’s host', async () => {
+  variant('gets no client files when its removal turns it into a client’s host', async () => {
     await appendFile(
       join(PROFILES, 'lab.yaml'),
       'consumers: [{ kind: etcdctl, connected: true, client: root, members: [pi3] }]\n',
@@ -186,7 +186,7 @@ describe('--stolen', () => {
     expect(await connectsTo(formatLogin('pi3'))).toBe(true);
   });
 
-  it('withholds the host and its new keys if only the new CA is accepted', async () => {
+  variant('withholds the host and its new keys if only the new CA is accepted', async () => {
     const before = readCa('pi3');
     await cluster.expectRun(STOLEN, 4, 'etcd-wizard member remove lab pi3', choosePi3('n', 'y'));
     expect([readCa('pi1') === before, readCa('pi3') === before, pi3.connections]).toEqual([false, true, 0]);
@@ -206,7 +206,7 @@ describe('--stolen', () => {
     expect(pi3.connections).toBe(0);
   });
 
-  it('withholds a removed host until the printed command deletes its record', async () => {
+  variant('withholds a removed host until the printed command deletes its record', async () => {
     await cluster.expectRun(STOLEN, 0, [], choosePi3('y', 'n'));
     await cluster.expectRun('plan lab', 0, 'nothing to do');
     const { stderr } = await cluster.run(['adopt', formatLogin('pi3')]);
@@ -215,7 +215,7 @@ describe('--stolen', () => {
     expect(await connectsTo(formatLogin('pi3'))).toBe(true);
   });
 
-  it('withholds a client’s host that the user chooses, and no member', async () => {
+  variant('withholds a client’s host that the user chooses, and no member', async () => {
     const host = { address: ADDRESSES.pi4, ssh: { user: 'root', port: PORTS.ssh } };
     await appendFile(join(PROFILES, 'lab.yaml'), `consumers: ${JSON.stringify([{ kind: 'k3s', hosts: [host] }])}\n`);
     await cluster.expectRun(STOLEN, 0, REFUSAL, typing('host', ADDRESSES.pi4, 'y'));

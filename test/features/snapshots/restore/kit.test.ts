@@ -19,7 +19,7 @@ import { FakeCluster, START } from '../../../support/fake-cluster.ts';
 import { VERSION } from '../../../support/fake-scripts.ts';
 import { FakeVault } from '../../../support/fake-vault.ts';
 import { type CommandOptions, typing } from '../../../support/home.ts';
-import { variant } from '../../../support/variants.ts';
+import { variant, variants } from '../../../support/variants.ts';
 import { PREPARED, signBy } from '../../../support/vault-replies.ts';
 
 const cluster = new FakeCluster('empty', { members: ['pi1'] });
@@ -148,18 +148,18 @@ describe('a kit of a direct CA', () => {
     await cluster.expectRun('certs renew lab --all --yes --json', 1, 'ca-file-missing');
   });
 
-  it.each([
-    ['--stolen', 65],
-    ['--lost', 0],
-  ])('remembers whether a former CA may come back after %s', async (flag, code) => {
-    await buildExisting();
-    await cluster.expectRun(`certs rotate-ca lab ${flag} --to self-signed --yes`, flag === '--stolen' ? 4 : 0, []);
-    await write('kit', { passphrase });
-    await cluster.expectRun(`profile export lab ${PACK} --with-state --passphrase-file kit/passphrase`, 0, []);
-    await importKit([]);
-    await cluster.edit(/source: self-signed/, `source: existing\n  existing: { ${DIRECT} }`);
-    await cluster.expectRun('certs rotate-ca lab --yes', code, []);
-  });
+  it.each([['--stolen', 65], ...variants(['--lost', 0])])(
+    'remembers whether a former CA may come back after %s',
+    async (flag, code) => {
+      await buildExisting();
+      await cluster.expectRun(`certs rotate-ca lab ${flag} --to self-signed --yes`, flag === '--stolen' ? 4 : 0, []);
+      await write('kit', { passphrase });
+      await cluster.expectRun(`profile export lab ${PACK} --with-state --passphrase-file kit/passphrase`, 0, []);
+      await importKit([]);
+      await cluster.edit(/source: self-signed/, `source: existing\n  existing: { ${DIRECT} }`);
+      await cluster.expectRun('certs rotate-ca lab --yes', code, []);
+    },
+  );
 
   it('leaves the user’s file alone, and writes only under its fixed names', async () => {
     await buildExisting();
@@ -194,7 +194,7 @@ describe('a restore with a new CA', () => {
     await expectRestored('self-signed');
   });
 
-  it('is offered if the hosts renew from Vault, and its caFile is gone', async () => {
+  variant('is offered if the hosts renew from Vault, and its caFile is gone', async () => {
     await buildExisting();
     await loseCaAndHost();
     const name = 'lab-{host}';
@@ -206,7 +206,7 @@ describe('a restore with a new CA', () => {
     await expectRestored('self-signed');
   });
 
-  it('also takes a copy of a data directory', async () => {
+  variant('also takes a copy of a data directory', async () => {
     await buildExisting();
     const data = cluster.etcd.formatSnapshot();
     await write('card/member/snap', { db: data.subarray(0, -CHECKSUM_BYTES) });
@@ -220,7 +220,7 @@ describe('a restore with a new CA', () => {
     await cluster.expectRun('snapshot restore lab card', 0, 'lab is healthy', typing('lab', 'y'));
   });
 
-  it('keeps that CA when it is resumed', async () => {
+  variant('keeps that CA when it is resumed', async () => {
     await buildExisting();
     await loseCaAndHost();
     cluster.failures.set('pi1', START);
@@ -231,7 +231,7 @@ describe('a restore with a new CA', () => {
     await expectRestored('self-signed');
   });
 
-  it('abandons a rotation to a CA that is gone', async () => {
+  variant('abandons a rotation to a CA that is gone', async () => {
     await build('source: self-signed');
     await write('ca', { 'ca.pem': ca.certificatePem, 'key.pem': ca.keyPem });
     await cluster.edit(/source: self-signed/, `source: existing\n  existing: { ${DIRECT} }`);
@@ -242,7 +242,7 @@ describe('a restore with a new CA', () => {
   });
 });
 
-it('a kit of an intermediate restores without its encrypted parent', async () => {
+variant('a kit of an intermediate restores without its encrypted parent', async () => {
   const options = { env: { ETCD_WIZARD_CA_PASSPHRASE: passphrase } };
   await buildExisting(`${DIRECT}, intermediate: true`, { 'key.pem': encryptKey(ca.keyPem, passphrase) }, options);
   await saveKit('the parent CA’s key');
@@ -251,7 +251,7 @@ it('a kit of an intermediate restores without its encrypted parent', async () =>
   await expectRestored('existing');
 });
 
-it('an older kit of an offline CA writes requests, or restores with a new CA', async () => {
+variant('an older kit of an offline CA writes requests, or restores with a new CA', async () => {
   await buildExisting();
   await cluster.edit(/ *keyFile: .*\n/, '');
   await saveKit('the CA’s private key.');
@@ -264,7 +264,7 @@ it('an older kit of an offline CA writes requests, or restores with a new CA', a
   expect(await cluster.state.requests.read()).toEqual({});
 });
 
-it('a kit restores with a new CA if the old one was on the host', async () => {
+variant('a kit restores with a new CA if the old one was on the host', async () => {
   const { pi1 } = cluster.hosts;
   const { answer } = pi1;
   pi1.files.set('/root/ca.pem', { text: ca.certificatePem }).set('/root/key.pem', { text: ca.keyPem });
@@ -279,7 +279,7 @@ it('a kit restores with a new CA if the old one was on the host', async () => {
   await followOffer();
 });
 
-it('a kit of Vault has its caFile, and restores with a new CA once Vault is gone', async () => {
+variant('a kit of Vault has its caFile, and restores with a new CA once Vault is gone', async () => {
   // The canned replies count from a fixed day.
   const aheadMs = Date.now() - NOW;
   const vault = new FakeVault({

@@ -7,6 +7,7 @@ import { RECORD_FILE } from '../../../../src/plan/applied/record.ts';
 import { LAST_APPLIED } from '../../../../src/state/last-applied.ts';
 import { operateInApp } from '../../../support/app.ts';
 import { FakeCluster } from '../../../support/fake-cluster.ts';
+import { variant, variants } from '../../../support/variants.ts';
 
 const MEMBERS = ['pi1', 'pi2', 'pi3'] as const;
 const PACK = 'pack --passphrase-file passphrase';
@@ -70,7 +71,7 @@ describe('a cluster from before the default', () => {
     await first('plan lab');
   });
 
-  it('keeps the record of the latest snapshot through a setup, and repeats one that left no result', async () => {
+  variant('keeps the record of the latest snapshot through a setup, and repeats one that left no result', async () => {
     await first('replay lab');
     const host = cluster.hosts.pi1;
     const saved = 'saved 1 1 /var/backups/etcd-snapshots/lab/1.db\n';
@@ -84,7 +85,7 @@ describe('a cluster from before the default', () => {
     await first('plan lab --json', 2, '"id":"host-snapshots:pi1"');
   });
 
-  it('keeps a schedule that another computer chose', async () => {
+  variant('keeps a schedule that another computer chose', async () => {
     await first('snapshot schedule lab --every 6h');
     await second('replay lab --json', 1, '"profile-outdated"');
     await second('profile pull lab');
@@ -95,8 +96,8 @@ describe('a cluster from before the default', () => {
 describe('backups that were turned off', () => {
   it.each([
     ['before they began', async () => undefined],
-    ['later', () => first('replay lab')],
-    ['on a computer without a record', forgetSecondsRecord],
+    ...variants(['later', () => first('replay lab')]),
+    ...variants(['on a computer without a record', forgetSecondsRecord]),
   ])('stay off on both computers: %s', async (_, prepare) => {
     await prepare();
     await first('snapshot schedule lab --off');
@@ -107,7 +108,7 @@ describe('backups that were turned off', () => {
     expect(listScheduled()).toEqual([]);
   });
 
-  it('stay off after the app did it, until they are turned on again', async () => {
+  variant('stay off after the app did it, until they are turned on again', async () => {
     await first('replay lab');
     await operateInApp(cluster, { kind: 'stop-daily' }, { accepts: true });
     await first('replay lab');
