@@ -31,6 +31,20 @@ describe.skipIf(MISSING !== undefined)('openTransport', () => {
       expect(existsSync(join(world.home, '.ssh', 'known_hosts'))).toBe(false);
     });
 
+    test('keeps the connection through later key exchanges, without another question', async () => {
+      const rekeying = await startSshd(world.folder, { config: ['RekeyLimit 256K'] });
+      const { asked, questions } = scripted();
+      const transport = await openTransport(
+        world.host(rekeying),
+        world.options({ questions, acceptNewHostKeys: false }),
+      );
+      for (let run = 0; run < 3; run++)
+        expect((await transport.exec('head -c 500000 /dev/zero')).stdout).toHaveLength(500_000);
+      expect(asked).toHaveLength(1);
+      await transport.close();
+      await rekeying.stop();
+    });
+
     test('stops before the login when the user does not accept an unknown key', async () => {
       const { questions } = scripted({}, false);
       const options = world.options({ questions, acceptNewHostKeys: false });
