@@ -32,6 +32,7 @@ export function describeRepair(
   if (fix.by !== 'replay') return undefined;
   if (id === 'member-down' && fix.withoutQuorum) return t`Start ${names} to restore quorum.`;
   if (id === 'file-unreadable') return t`Correct the file permissions on ${names}.`;
+  if (id === 'crl-not-readable') return t`Restore the revocation list on ${names}.`;
   const family = findCause(causes, id)?.family;
   if (family === 'name' || family === 'trust' || family === 'usage' || family === 'file')
     return t`Install the correct certificate files on ${names}.`;

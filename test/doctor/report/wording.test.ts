@@ -165,6 +165,10 @@ describe('a saved cluster with an automatic fix', () => {
     expect(answer).toMatch(/Fix: .*permissions on pi2/);
   });
 
+  it('offers to restore a damaged revocation list, not certificates', async () => {
+    expect(await inspect(({ pi2 }) => void put(pi2, 'client-crl', '<html>'))).toMatch(/Fix: .*revocation list on pi2/);
+  });
+
   it('offers the fix before manual steps that may still be needed', async () => {
     const answer = await inspect(({ evidence, pi2 }) => down(evidence, pi2, 0));
     expect(answer).toMatch(/Fix: Correct whatever differs .*\n {2}Or manually: On that host/);

@@ -24,7 +24,7 @@ export const crlNotReadable: Cause = {
   checks: [checkFiles],
   leadsTo: ['file-missing', 'file-unreadable'],
   instructions: [
-    t`Restore the list. If "etcd-wizard certs revoke" created it, a replay does this for you.`,
+    t`Restore the list. If etcd-wizard created it, a replay does this for you.`,
     t`Remove the setting only as a last resort: etcd then accepts every revoked certificate again.`,
   ],
   commands: ['openssl crl -in {file} -noout -text'],
