@@ -3,7 +3,7 @@ import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, it } from 'vitest';
 import { FakeCluster } from '../support/fake-cluster.ts';
-import { variant } from '../support/variants.ts';
+import { variant, variants } from '../support/variants.ts';
 import { type Breaks, JsonOutput } from './json-output.ts';
 
 const output = new JsonOutput('output-f07bf974/operations-output.ndjson');
@@ -56,10 +56,14 @@ it.each([
   ],
   ['handoff k3s lab --hosts pi1 --no-check --yes', 'handoff k3s lab --disconnect --dry-run'],
   ['certs export lab --client root --out root', 'certs renew lab --due', 'certs renew lab --all --yes'],
-  ['certs rotate-ca lab --dry-run', 'handoff program lab --client app --out app --yes', 'certs revoke lab app --yes'],
+  ...variants([
+    'certs rotate-ca lab --dry-run',
+    'handoff program lab --client app --out app --yes',
+    'certs revoke lab app --yes',
+  ]),
   ['snapshot schedule lab --yes', 'snapshot list lab', 'drill lab --dry-run', 'upgrade lab --dry-run'],
   ['snapshot save lab --to saved', 'snapshot show SNAPSHOT', 'snapshot restore lab SNAPSHOT --over lab --yes'],
-  ['restart lab --yes', 'member remove lab pi3 --yes', 'uninstall lab --dry-run'],
+  ...variants(['restart lab --yes', 'member remove lab pi3 --yes', 'uninstall lab --dry-run']),
 ])('keeps the released fields and exit codes of %s and the commands after it', async (...lines) => {
   for (const line of lines) await check(line);
 });

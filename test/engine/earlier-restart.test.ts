@@ -85,7 +85,7 @@ describe.each<{ members: Name[]; first: Name }>([
     expect(readFiles()).toEqual(before);
   }
 
-  it('is taken back by a resumed run', () =>
+  variant('is taken back by a resumed run', () =>
     expectGoingBack(async () => {
       const interruption = new AbortController();
       const host = cluster.hosts[first];
@@ -97,7 +97,8 @@ describe.each<{ members: Name[]; first: Name }>([
       };
       expect(await cluster.show('replay lab --yes', { signal: interruption.signal })).toContain('--- exit 130');
       expect(host.files.get(CONF)?.text).toMatch(OVERFLOW_SETTING);
-    }));
+    }),
+  );
 
   variant('is taken back if the whole cluster was stopped', () => expectGoingBack(cluster.etcd.stop));
 });

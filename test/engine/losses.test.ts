@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, it, vi } from 'vitest';
 import READ_DATABASE from '../../src/hosts/scripts/read-database.sh';
 import { Disaster, type Outcome, RESCUE } from '../features/rescue/disaster.ts';
+import { variant } from '../support/variants.ts';
 
 const cluster = new Disaster();
 const DAMAGED = { code: 70, stderr: 'read error\n' };
@@ -78,7 +79,7 @@ describe('a rescue that leaves out a host', () => {
 });
 
 describe('a host that joins again', () => {
-  it('has its data compared with what the rescue restored', async () => {
+  variant('has its data compared with what the rescue restored', async () => {
     await cluster.stopMembers('pi1', 'pi2', 'pi3');
     cluster.disks.set('pi1', { revision: 30, memberIds: OTHER_IDS });
     expect(await cluster.try(`${RESCUE} --other-cluster`)).toMatchObject({ code: 0 });

@@ -17,7 +17,7 @@ import { KeyParser } from '../../src/terminal/key-parser.ts';
 import { toTypedOrPasted } from '../../src/terminal/unmarked-paste.ts';
 import { readHostAnswers } from '../../src/wizard/answers-hosts.ts';
 import { chooseSeed } from '../doctor/measures/random.ts';
-import { variants } from '../support/variants.ts';
+import { variant, variants } from '../support/variants.ts';
 import { countWork, findSuperlinear } from './count-work.ts';
 import { buildText, CLIENT_FILES, HOST_LISTS, LOGS, PEM_FILES, PROFILES, type Shape } from './inputs.ts';
 
@@ -101,7 +101,7 @@ describe.each(READERS)('the reader of $of', ({ shapes, read, rows: usualRows = R
   );
 });
 
-it('does not parse what follows too many values of a profile', async () => {
+variant('does not parse what follows too many values of a profile', async () => {
   const countParserSteps = async (rows: number) => {
     const text = buildText({ row: 'a: 1\n' }, rows, SEED);
     const work = await countWork(() => expect(() => checkProfile(text, 'lab.yaml')).toThrow(WizardError));

@@ -79,7 +79,7 @@ describe('a cluster that has gone back in revision', () => {
     expect(await listOffers()).toEqual([good, emptied]);
   });
 
-  it('is healthy after a restore, until it falls again', async () => {
+  variant('is healthy after a restore, until it falls again', async () => {
     await checkHealth(50);
     await checkHealth(20);
     const restored = await cluster.try(

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { FactQuestions } from '../../src/base/facts.ts';
 import { parseClock, parseFactReport } from '../../src/hosts/facts-lines.ts';
 import { parseFacts } from '../../src/hosts/facts-parse.ts';
+import { variants } from '../support/variants.ts';
 import { type Records, record, reportOf } from './discovery/report.ts';
 
 const questions: FactQuestions = {
@@ -271,7 +272,7 @@ it('parseFacts ignores names and services that were not requested', () => {
 
 // Quadratic reading would take minutes: the test's time limit tells.
 it.each([
-  ['150,000 processes', 'etcdprocess\t1\n'.repeat(150_000)],
+  ...variants(['150,000 processes', 'etcdprocess\t1\n'.repeat(150_000)]),
   ['a very long line of ss', `ss\tLISTEN 0 0 a:1 ${'users:(("'.repeat(200_000)}`],
   ['a very long line of netstat', `netstat\ttcp 0 0 a:1 b LISTEN 1/${' '.repeat(1_000_000)}x`],
 ])('parseFacts reads %s without delay', (_, text) => {

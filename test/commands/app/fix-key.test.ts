@@ -10,7 +10,7 @@ import { AcceptedSecrets } from '../../../src/hosts/prompter.ts';
 import { type Break, broken, down, failDials, redial } from '../../doctor/clusters/break.ts';
 import { FakeCluster } from '../../support/fake-cluster.ts';
 import { typing } from '../../support/home.ts';
-import { variants } from '../../support/variants.ts';
+import { variant, variants } from '../../support/variants.ts';
 import { CAUTIOUS, fakeIo } from './fake-io.ts';
 
 const cluster = new FakeCluster('built');
@@ -68,7 +68,7 @@ it.each<[string, () => unknown, string | undefined]>([
   expect((await app.fix(report)).findings).toEqual([]);
 });
 
-it('withholds a run that has left its finding, until that finding was gone', async () => {
+variant('withholds a run that has left its finding, until that finding was gone', async () => {
   const app = openApp();
   await stop();
   const report = await app.check();

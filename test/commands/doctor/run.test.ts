@@ -7,6 +7,7 @@ import type { Finding } from '../../../src/doctor/types.ts';
 import { text } from '../../hosts/discovery/report.ts';
 import { FakeCluster } from '../../support/fake-cluster.ts';
 import type { CommandOptions } from '../../support/home.ts';
+import { variant } from '../../support/variants.ts';
 
 const cluster = new FakeCluster('built');
 const { state } = cluster;
@@ -57,7 +58,7 @@ describe('for a profile', () => {
     expect(stdout.split('\n').filter((line) => line.length > 79 && !/^ {14}/.test(line))).toEqual([]);
   });
 
-  it('starts a member with --fix, and compares', async () => {
+  variant('starts a member with --fix, and compares', async () => {
     await stop();
     expect((await run('doctor lab')).stdout).toContain('let the wizard fix it: etcd-wizard doctor lab --fix\n');
     const { code, stdout } = await run('doctor lab --fix --yes');

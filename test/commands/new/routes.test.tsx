@@ -14,6 +14,7 @@ import { toFilledDraft } from '../../../src/wizard/answers-file.ts';
 import { drawApp, KEY, waitFor } from '../../components/draw.tsx';
 import { startMirror } from '../../engine/archive/mirror.ts';
 import { ADDRESSES, FakeCluster, PORTS } from '../../support/fake-cluster.ts';
+import { variants } from '../../support/variants.ts';
 import { fakeServices } from '../../terminal/fixtures/services.ts';
 import { CAUTIOUS, fakeIo } from '../app/fake-io.ts';
 
@@ -86,17 +87,19 @@ interface Case {
 it.each<[string, Case]>([
   ['an end-of-life package', { etcd: { ...OWN_FOLDER, ...RELEASE } }],
   ['a sound package', { prepare: () => cluster.installed.set('pi1', NEW_CLUSTER_RELEASE), etcd: OWN_FOLDER }],
-  ['a failed download', { isOffline: true, etcd: OWN_FOLDER }],
-  ['a 32-bit system', { prepare: () => Object.assign(cluster, { packageArch: 'armhf' }), etcd: OWN_FOLDER }],
   ['the answer "package"', { install: 'package', etcd: { ...OWN_FOLDER, install: 'package' } }],
   ['a data disk', { prepare: () => cluster.dataDisks.set('pi1', { isMounted: true, isInFstab: true }), etcd: RELEASE }],
-  [
-    'a data disk that is missing',
-    { prepare: () => cluster.dataDisks.set('pi1', { isMounted: false, isInFstab: true }), etcd: RELEASE },
-  ],
   ['this cluster in the default folder', { prepare: configureMember('lab', '/var/lib/etcd/lab'), etcd: undefined }],
-  ['this cluster in its own folder', { prepare: configureMember('lab', OWN_FOLDER.dataDir), etcd: OWN_FOLDER }],
-  ['another cluster', { prepare: configureMember('old', '/var/lib/etcd/old'), etcd: { ...OWN_FOLDER, ...RELEASE } }],
+  ...variants<[string, Case]>(
+    ['a failed download', { isOffline: true, etcd: OWN_FOLDER }],
+    ['a 32-bit system', { prepare: () => Object.assign(cluster, { packageArch: 'armhf' }), etcd: OWN_FOLDER }],
+    [
+      'a data disk that is missing',
+      { prepare: () => cluster.dataDisks.set('pi1', { isMounted: false, isInFstab: true }), etcd: RELEASE },
+    ],
+    ['this cluster in its own folder', { prepare: configureMember('lab', OWN_FOLDER.dataDir), etcd: OWN_FOLDER }],
+    ['another cluster', { prepare: configureMember('old', '/var/lib/etcd/old'), etcd: { ...OWN_FOLDER, ...RELEASE } }],
+  ),
 ])('all routes of new save the same profile with %s', async (_name, { prepare, install, isOffline, etcd }) => {
   await mkdir(join(cluster.path, '.ssh'));
   await writeFile(

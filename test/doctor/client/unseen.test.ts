@@ -9,7 +9,7 @@ import { readClientConfigs } from '../../../src/doctor/client/read/index.ts';
 import type { Diagnosis } from '../../../src/doctor/types.ts';
 import { makeAuthority } from '../../health/cluster.ts';
 import { Home } from '../../support/home.ts';
-import { variant } from '../../support/variants.ts';
+import { variant, variants } from '../../support/variants.ts';
 import { applyEdits } from './apply-edits.ts';
 
 const home = new Home();
@@ -78,9 +78,9 @@ describe('an unknown program', () => {
 
   it.each([
     ['app.conf', endpoint],
-    ['plain.conf', endpoint.replace('https', 'http')],
-    ['app.js', `const client = new Etcd3({ hosts: '${url}' });\n`],
-    ['main.go', `client, err := clientv3.New(clientv3.Config{Endpoints: []string{"${url}"}})\n`],
+    ...variants(['plain.conf', endpoint.replace('https', 'http')]),
+    ...variants(['app.js', `const client = new Etcd3({ hosts: '${url}' });\n`]),
+    ...variants(['main.go', `client, err := clientv3.New(clientv3.Config{Endpoints: []string{"${url}"}})\n`]),
   ])('gets all three files in one run, each named once, if %s shows no names', async (name, text) => {
     const { code, stdout, file } = await repair(text, name);
     expect(code, stdout).toBe(5);

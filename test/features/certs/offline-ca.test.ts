@@ -63,7 +63,7 @@ describe('an operation that waits for a signature', () => {
     ...variants(['handoff program lab --client app']),
     ['handoff k3s lab --hosts pi1 --no-check'],
     ...variants(['certs revoke lab root']),
-    ['doctor lab --fix', () => losePair() && cluster.stopMembers('pi2')],
+    ...variants(['doctor lab --fix', () => losePair() && cluster.stopMembers('pi2')]),
   ])('names itself everywhere, and the app finishes it: %s', async (line, before) => {
     await before?.();
     const resume = (await expectExit(line, 4)).next.at(-1);

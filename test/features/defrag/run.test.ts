@@ -4,6 +4,7 @@ import { expect, it } from 'vitest';
 import { expectMenu } from '../../support/app.ts';
 import { FakeCluster } from '../../support/fake-cluster.ts';
 import { hurryDeadlines } from '../../support/fast.ts';
+import { variant } from '../../support/variants.ts';
 
 const cluster = new FakeCluster('serving');
 const { etcd } = cluster;
@@ -63,7 +64,7 @@ it('can be interrupted, which health mentions until the next run has finished', 
   expect(await readHealth()).not.toContain('has not finished');
 });
 
-it('names the command that continues it when a member goes down in the middle', async () => {
+variant('names the command that continues it when a member goes down in the middle', async () => {
   etcd.isFull = true;
   hurryDeadlines(200);
   etcd.onChange = () => Object.assign(etcd.members[1] ?? {}, { isDown: true });

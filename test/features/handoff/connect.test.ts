@@ -35,7 +35,7 @@ it('refuses invalid hosts, an unknown client and an unreachable host, and saves 
   await cluster.expectRun('plan lab --json', 0, '"actions":[]');
 });
 
-it('offers the members in the plain menu and shows the plan', async () => {
+variant('offers the members in the plain menu and shows the plan', async () => {
   await expectMenu(cluster, ['5', 'connect', 'k3s', '', 'n', '<', '<'], 'pi1 pi2 pi3 connect K3s');
   expect(read('pi1', DROP_IN)).toBeUndefined();
 });

@@ -95,7 +95,7 @@ variant('a restore prints the restart of each control plane, and installs its sc
 describe('the shared address', () => {
   const move = `pi2 --control-plane-endpoint ${ADDRESSES.pi2}:6443`;
 
-  it('moves if its host is gone', async () => {
+  variant('moves if its host is gone', async () => {
     await connect('pi1,pi2');
     startKubernetes('pi2');
     cluster.hosts.pi1.refusesLogins = true;

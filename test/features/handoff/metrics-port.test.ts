@@ -26,7 +26,7 @@ it('opens the port in the plan that connects Prometheus', async () => {
   await cluster.expectRun('plan lab', 0, []);
 });
 
-it('opens the port after consent, and prints only the job to standard output', async () => {
+variant('opens the port after consent, and prints only the job to standard output', async () => {
   await cluster.expectRun('handoff prometheus lab', 64, '--yes');
   expect(isOpen()).toBe(false);
   const { stdout } = await cluster.run(['handoff', 'prometheus', 'lab', '--yes']);

@@ -82,7 +82,7 @@ variant('restarts the members after a limit, also if the run is interrupted in b
   await run('plan lab');
 });
 
-it('refuses to remove a client before the program that uses it', async () => {
+variant('refuses to remove a client before the program that uses it', async () => {
   await connectApp();
   await run('handoff patroni lab --client app --hosts pi1 --no-check');
   const before = await readProfile();
@@ -108,7 +108,7 @@ variant('refuses a name that is both a client and a program with another client'
   expect(await list()).toMatchObject([{ name: 'k3s', client: 'app' }]);
 });
 
-it('lists the access that is in effect, and keeps a read-only client from writing', async () => {
+variant('lists the access that is in effect, and keeps a read-only client from writing', async () => {
   await connectApp();
   await cluster.edit(/commonName: app/, 'commonName: app\n      access: [{ prefix: "", may: read }]');
   expect(await list()).toMatchObject([{ access: 'all', hasPendingEdits: true }]);

@@ -32,7 +32,7 @@ it.each(['q', '<'])('saves nothing if the user leaves the settings with %s', asy
   expect(await readProfile()).toBe(before);
 });
 
-it('keeps the changes if the user does not want to discard them', async () => {
+variant('keeps the changes if the user does not want to discard them', async () => {
   await expectMenu(cluster, ['settings', flagsRow, 'snapshot-count=5000', '<', 'n', '', 'y']);
   expect(await readProfile()).toContain('snapshot-count: 5000');
 });

@@ -81,7 +81,7 @@ variant('revokes a replaced member only if its successor has other certificates'
   await expectNothingToDo();
 });
 
-it('replaces a program’s certificate on the host that stays before it revokes it', async () => {
+variant('replaces a program’s certificate on the host that stays before it revokes it', async () => {
   const other = `root@${ADDRESSES.pi4}:${PORTS.ssh}`;
   await run(`handoff k3s lab --no-check --hosts pi1,${other}`);
   const serial = readSerial('pi4', K3S);

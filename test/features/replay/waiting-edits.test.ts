@@ -90,7 +90,7 @@ variant('does not take back a setting that members already serve with after an i
   expect(readHosts(cluster)).not.toContain('later.home');
 });
 
-it('takes the edit that its own stop has advised, and no other', async () => {
+variant('takes the edit that its own stop has advised, and no other', async () => {
   await set({ 'etcd.version': '3.9.1' });
   await run('replay lab');
   for (const name of MEMBERS) cluster.installed.set(name, '3.9.2');
@@ -277,7 +277,7 @@ describe('a restore', () => {
   it.each([
     ['keeps the settings in effect', [], 0],
     ...variants(['keeps them if one host still has them', ['pi2', 'pi3'], 0] as const),
-    ['follows the profile on blank hosts', MEMBERS, 3],
+    ...variants(['follows the profile on blank hosts', MEMBERS, 3]),
   ] as const)('%s, also when it is resumed', async (_what, blank, count) => {
     const restore = await saveSnapshot();
     await cluster.stopMembers(...MEMBERS);
@@ -305,7 +305,7 @@ describe('a restore', () => {
   });
 
   it.each([
-    ['takes a larger quota if the snapshot needs it', 1000, true],
+    ...variants(['takes a larger quota if the snapshot needs it', 1000, true]),
     ...variants(['leaves a larger quota that the snapshot does not need', 2 ** 30, false]),
   ])('%s', async (_what, quota, isTaken) => {
     const restore = await saveSnapshot();

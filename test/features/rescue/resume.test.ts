@@ -27,7 +27,7 @@ describe('an interrupted rescue', () => {
     expect(await cluster.try('rescue lab --yes')).toMatchObject({ code: 0, snapshot: { revision: 40 } });
   });
 
-  it('keeps its snapshot if only some survivors still have their own data', async () => {
+  variant('keeps its snapshot if only some survivors still have their own data', async () => {
     const command = 'rescue lab --without pi3 --over lab --yes';
     await cluster.stopMembers('pi1', 'pi2');
     await cluster.switchOff('pi3');

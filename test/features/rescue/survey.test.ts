@@ -66,7 +66,7 @@ describe('a rescue', () => {
     expect(await cluster.try('rescue lab --without pi2 --yes')).toMatchObject(isRefused(next));
   });
 
-  it('needs no names from a person who reads the plan', async () => {
+  variant('needs no names from a person who reads the plan', async () => {
     await cluster.loseMajority();
     expect(await operateInApp(cluster, { kind: 'rescue' }, { accepts: true })).toMatchObject({ outcome: 'healthy' });
   });

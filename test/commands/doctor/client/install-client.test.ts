@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import { makeAuthority } from '../../../health/cluster.ts';
 import { ADDRESSES, FakeCluster, PORTS } from '../../../support/fake-cluster.ts';
 import { typing } from '../../../support/home.ts';
-import { variant } from '../../../support/variants.ts';
+import { variant, variants } from '../../../support/variants.ts';
 
 const cluster = new FakeCluster('serving', { clients: ['root', 'dns', 'client-local'] });
 const CLIENTS = '[{ commonName: root }, { commonName: dns, access: [{ prefix: /skydns/, may: read }] }]';
@@ -100,7 +100,7 @@ variant('an undo says that the installed key stays, and how to revoke it', async
   expect(await readdir(join(cluster.path, 'etcd-lab-dns'))).toContain('dns-key.pem');
 });
 
-it.each([CLIENTS, '[{ commonName: root }, { commonName: dns }]'])(
+it.each([CLIENTS, ...variants('[{ commonName: root }, { commonName: dns }]')])(
   'a program with only a client’s certificate gets its files with --replace, not with --yes: %s',
   async (clients) => {
     await importProfile(clients);

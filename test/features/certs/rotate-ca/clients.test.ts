@@ -65,7 +65,7 @@ variant('renews a client that an earlier release left with the peer CA, and the 
   expect([read('pi4', K3S_CA), read('pi4', CERTIFICATE)]).toEqual([own.pem, await readCurrent()]);
 });
 
-it('keeps a file with another etcd’s CA, and prints the step that frees it', async () => {
+variant('keeps a file with another etcd’s CA, and prints the step that frees it', async () => {
   writeK3sCa(own.pem + foreign.pem);
   await runPartly('certs renew lab --all', `mv -i ${K3S_CA}`);
   expect(read('pi4', K3S_CA)).toContain(foreign.pem);
