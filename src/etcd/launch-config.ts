@@ -55,8 +55,11 @@ export function parseVariables(text: string, path: string): LaunchConfig['enviro
 
 /** The etcd program or image, with any path, version or package suffix. */
 export const ETCD_PROGRAM = /^(?:.*\/)?etcd(?:-server|-member|-wrapper|-?v?\d[\w.-]*)?(?:[:@][\w.:-]+)?$/;
-/** A client's argument that looks like etcd's program: an address, a host such as `etcd1`, or the library `etcd3gw`. */
-const NAMESAKE = /:\d{4,5}$|^etcd-?\d\w*$/;
+/**
+ * A client's argument that looks like etcd's program, with the word after it: a host and its port, a host such as `etcd1.lan`,
+ * or the library `etcd3gw`.
+ */
+const NAMESAKE = /^\S+[: ]\d{4,5}(?: |$)|^etcd-?\d\w*(?: |\.[a-z])/;
 const SHELL = /^(?:.*\/)?(?:ba|da|a|k|z)?sh$/;
 
 /** Returns the words that a shell runs, as in `sh -c "exec etcd …"`; any other command as it is. */
@@ -82,12 +85,13 @@ export function getEtcdArguments(wrapped: readonly SourcedValue[]): SourcedValue
     // After a short flag, only the bare word "etcd" is taken for its value: "-d IMAGE" names the image.
     return awaitsValue && (word === 'etcd' || /^--\w/.test(previous));
   };
+  const isNamesake = (word: string, index: number) => NAMESAKE.test(`${word} ${command[index + 1]?.value ?? ''}`);
   // The last match counts, because an image named etcd precedes its program.
   const programIndex = command.findLastIndex(
     ({ value }, index) =>
       !value.startsWith('-') &&
       ETCD_PROGRAM.test(value) &&
-      (index === 0 || !(NAMESAKE.test(value) || isFlagValue(value, index))),
+      (index === 0 || !(isNamesake(value, index) || isFlagValue(value, index))),
   );
   const words = programIndex < 0 ? undefined : command.slice(programIndex + 1);
   return words === undefined || isProxy(words[0]?.value) ? undefined : words;
