@@ -1,6 +1,7 @@
 /** Values that a client's text does not state plainly. */
 
 import { expect, it } from 'vitest';
+import { applyEdits } from '../../../src/doctor/client/apply-edits.ts';
 import { readClientConfigs } from '../../../src/doctor/client/read/index.ts';
 
 const withDefault = (name: string, value: string) => `\${${name}:-${value}}`;
@@ -49,6 +50,10 @@ it.each([
   ['/srv/app.py', python('host=args.host, port=2379', 'cache = redis.Redis(host="cache.test", port=6379)')],
   ['/srv/app.py', python('host=os.getenv("ETCD_HOST", "kv1"), port=2379')],
   ['/srv/app.py', python('host=find_host()', 'HOOK = "https://hooks.example.test/a"')],
+  ['/srv/app.py', python('host=args.host', 's3 = boto3.client("s3", endpoint_url="https://s3.test:9000")')],
+  ['/srv/app.py', python('host=host', 'cache = redis.Redis(host="cache.test", port=6379)')],
+  ['/srv/app.ts', "new Pool({ host: 'db.test' });\nconst client = new Etcd3({ hosts: [config.url] });\n"],
+  ['/srv/app.js', "const HOOK = 'https://hooks.test/a';\nconst client = new Etcd3({ hosts });\n"],
   ['/usr/local/bin/app', python('host=settings.HOST')],
   ['/srv/app.py', python('\n  port=2379,\n  host=args.host\n')],
   ['/srv/app.js', 'const client = new Etcd3({ hosts: hostList });\n'],
@@ -82,4 +87,15 @@ it.each(['/srv/Dockerfile', undefined])('takes bare words in a text that only na
 it('keeps a literal host beside the computed one of another service', () => {
   const text = python('host="kv1"', 'cache = redis.Redis(host=CACHE)');
   expect(listUrls(text, { fileName: '/srv/app.py' })).toEqual(['http://kv1:2379']);
+});
+
+it.each(['host = "kv1"', 'def connect(host="kv1"):'])('takes the host of the variable in %s', (above) => {
+  expect(listUrls(python('host=host', above), { fileName: '/srv/app.py' })).toEqual(['http://kv1:2379']);
+});
+
+it('adds a file to etcd’s call, not to the client of another library', () => {
+  const other = 's3 = boto3.client(service_name="s3")';
+  const text = python('host="kv1"', other);
+  const edits = readClientConfigs(text, { fileName: '/srv/app.py' })[0]?.edit({ ca: '/etc/ca.pem' }) ?? [];
+  expect(applyEdits(text, edits)).toBe(python('ca_cert="/etc/ca.pem", host="kv1"', other));
 });

@@ -64,8 +64,13 @@ function findEmptyArgument({ text }: Source, from: number, name: string): TextRa
   return { start: from + found.index, end: from + found.index + found[0].length };
 }
 
-const CALL = /\b(?:Etcd3Client|Etcd3|client)\(/;
-const OPEN_CALL = new RegExp(`${CALL.source}(?:[^()]|\\([^()]*\\))*$`);
+/** Opens a client of python-etcd3, etcd3gw or Node's etcd3. Other libraries have a `client(` too, such as boto3. */
+export const CALL = /\bEtcd3(?:Client)?\(|(?:\betcd3[\w.]{0,20}\.|(?<![\w.]))client\(/;
+const matchOpen = ({ source }: RegExp): RegExp => new RegExp(`(?:${source})(?:[^()]|\\([^()]*\\))*$`);
+const OPEN_CALL = matchOpen(CALL);
+/** Not the parameters of a Python function, whose defaults are values of its variables. */
+const ANY_OPEN_CALL = matchOpen(/\w\((?<!def \w{1,99}\()/);
+const getTextBefore = ({ text }: Source, { start }: TextRange): string => text.slice(Math.max(0, start - 500), start);
 
 /** A configuration file or a Dockerfile may name a library, but does not call it. */
 const isCode = parseOnce(({ text, currentFile: { path = '' } }) =>
@@ -73,8 +78,12 @@ const isCode = parseOnce(({ text, currentFile: { path = '' } }) =>
 );
 
 /** Whether a place is among the arguments of the library's call. */
-export const isArgument = ({ text }: Source, { start }: TextRange, { isInTemplate }: Library): boolean =>
-  isInTemplate ?? OPEN_CALL.test(text.slice(Math.max(0, start - 500), start));
+export const isArgument = (source: Source, place: TextRange, { isInTemplate }: Library): boolean =>
+  isInTemplate ?? OPEN_CALL.test(getTextBefore(source, place));
+
+/** Whether a literal is the value of a variable, and not a keyword argument of the same name in some call. */
+export const isAssigned = (source: Source, literal: Literal): boolean =>
+  !ANY_OPEN_CALL.test(getTextBefore(source, literal));
 
 const IDENTIFIER = /^(?!(?:true|false)$)[a-z_$][\w$.]*$/i;
 
@@ -86,18 +95,18 @@ export function isExpression(source: Source, { values: [value], within }: Litera
   return isIndex || IDENTIFIER.test(source.text.slice(value.start, value.end));
 }
 
-/** Groups: the setting, and the first name in its expression, as in `host=HOST` or `hosts: os.getenv(…)`. */
-const COMPUTED_HOST = /\b(hosts?) ?[=:] *([a-z_$][\w$.]{0,99})/gi;
+/** Groups: the setting, and the first name in its expression, as in `host=os.getenv(…)` or `hosts: [URL]`. `{ hosts }` has none. */
+const COMPUTED_HOST = /(?<![\w.])(hosts?)(?: ?[=:][\s[.]{0,40}([a-z_$][\w$.]{0,99})|(?=\s{0,40}[,})]))/gi;
 const OPEN_COMMENT = /(?<!\S)(?:#|\/\/).*$/;
 
 /** The hosts that the library's call computes. Each has the first name of its expression as its text. */
 export function listComputedHosts(source: Source, range: TextRange, library: Library): Literal[] {
   if (!(library.isInTemplate ?? isCode(source))) return [];
   return [...slice(source, range).matchAll(COMPUTED_HOST)].flatMap(
-    ({ 0: whole, 1: name = '', 2: text = '', index }) => {
+    ({ 0: whole, 1: name = '', 2: text = name, index }) => {
       const start = range.start + index;
       const end = start + whole.length;
-      const isInComment = OPEN_COMMENT.test(source.text.slice(Math.max(0, start - 200), start));
+      const isInComment = OPEN_COMMENT.test(getTextBefore(source, { start, end }));
       if (isInComment || !isArgument(source, { start, end }, library)) return [];
       const values = [{ start: end - text.length, end, text, requote: String }];
       return { key: '', name, start, end, values, text, enclosingNames: '', isUnusablePath: false };

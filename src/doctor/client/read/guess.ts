@@ -9,6 +9,7 @@ import { type ClientFileRole, FILE_ROLES } from '../evidence.ts';
 import {
   addArguments,
   isArgument,
+  isAssigned,
   isExpression,
   type Library,
   listComputedHosts,
@@ -170,7 +171,10 @@ function resolveExpressions(source: Source, range: TextRange, library: Library):
   if (computed.length === 0) return values;
   const names = new Set(computed.map(({ text }) => text));
   const isOwn = (each: Literal) =>
-    names.has(each.name) || isAboutEtcd(each) || /:2379\b/.test(each.text) || isArgument(source, each, library);
+    (names.has(each.name) && isAssigned(source, each)) ||
+    isAboutEtcd(each) ||
+    /:2379\b/.test(each.text) ||
+    isArgument(source, each, library);
   const kept = values.filter((each) => !(isHostSetting(each) || ADDRESS.test(each.text)) || isOwn(each));
   return findEndpoints(kept, true).length > 0 ? kept : [...computed.map(toUnresolved), ...kept];
 }

@@ -5,6 +5,7 @@
 import type { ClientLimits, ClientProgram } from '../types.ts';
 import { commandLines, variables } from './commands.ts';
 import { guessed } from './guess.ts';
+import { CALL } from './guess-library.ts';
 import { type Client, GO, OPENSSL, spell, toVariable } from './row.ts';
 import type { Format } from './source.ts';
 import { checkCurl, checkEtcdctl, checkWget } from './strict/flags.ts';
@@ -175,7 +176,7 @@ export const TOOLS: Client[] = [
       guessed({
         marker: /\betcd3gw\b|\bEtcd3Client\([^)]{0,999}protocol/,
         names: { ...PYTHON_NAMES, scheme: 'protocol' },
-        keywordCall: /\b(?:Etcd3Client|client)\(/,
+        keywordCall: CALL,
       }),
     ),
     api: 'gateway',
@@ -203,7 +204,7 @@ export const TOOLS: Client[] = [
       guessed({
         marker: /\betcd3\.(?:client|Etcd3Client)\(|^from etcd3 import/m,
         names: PYTHON_NAMES,
-        keywordCall: /\b(?:Etcd3Client|client)\(/,
+        keywordCall: CALL,
       }),
     ]),
     api: 'grpc',
