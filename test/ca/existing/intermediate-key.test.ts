@@ -57,7 +57,13 @@ variant('gets another passphrase with --encrypt-ca', async () => {
   await expectEncrypted('ca-key.pem', OWN);
 });
 
-variant('has none under a parent without one, and gets it in a rotation once the parent has one', async () => {
+it('has none under a parent without one', async () => {
+  await createRoot();
+  await cluster.expectRun(`${REPLAY} --yes`, 0, WARNING, { env });
+  expect(await cluster.state.cas.key('client')).toContain('BEGIN PRIVATE KEY');
+});
+
+variant('gets it in a rotation once the parent has one', async () => {
   await createRoot();
   await cluster.expectRun(`${REPLAY} --yes`, 0, WARNING, { env });
   const oldKey = (await cluster.state.cas.key('client')) ?? '';

@@ -82,7 +82,7 @@ variant('restarts the members after a limit, also if the run is interrupted in b
   await run('plan lab');
 });
 
-variant('refuses to remove a client before the program that uses it', async () => {
+it('refuses to remove a client before the program that uses it', async () => {
   await connectApp();
   await run('handoff patroni lab --client app --hosts pi1 --no-check');
   const before = await readProfile();
@@ -108,7 +108,7 @@ variant('refuses a name that is both a client and a program with another client'
   expect(await list()).toMatchObject([{ name: 'k3s', client: 'app' }]);
 });
 
-variant('lists the access that is in effect, and keeps a read-only client from writing', async () => {
+it('lists the access that is in effect, and keeps a read-only client from writing', async () => {
   await connectApp();
   await cluster.edit(/commonName: app/, 'commonName: app\n      access: [{ prefix: "", may: read }]');
   expect(await list()).toMatchObject([{ access: 'all', hasPendingEdits: true }]);
@@ -141,7 +141,7 @@ it('removes a program, revokes its certificate, and can do so again', async () =
   await run('plan lab');
 });
 
-variant('removes a connected program with its files, its client and its entry', async () => {
+it('removes a connected program with its files, its client and its entry', async () => {
   await run('handoff k3s lab --hosts pi1 --no-check');
   const key = '/etc/rancher/k3s/etcd/client-key.pem';
   expect(cluster.hosts.pi1.files.has(key)).toBe(true);

@@ -73,7 +73,7 @@ describe('a rescue', () => {
     expect(await cluster.try(`${next.at(-1)} --yes`)).toMatchObject({ code: 0 });
   });
 
-  variant('sets Patroni’s leader key aside and bumps the revision, as a restore does', async () => {
+  it('sets Patroni’s leader key aside and bumps the revision, as a restore does', async () => {
     cluster.etcd.keys.set('/service/db/initialize', '7000000000000000001').set('/service/db/leader', 'db1');
     await cluster.loseMajority();
     const { pi1 } = cluster.hosts;

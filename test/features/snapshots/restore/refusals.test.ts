@@ -8,7 +8,6 @@ import { readRevocations } from '../../../../src/features/snapshots/restore/revo
 import { inspectCertificate } from '../../../../src/pki/certificate.ts';
 import { identifyAuthority, REVOKED_KEY } from '../../../../src/plan/revocation.ts';
 import { FakeCluster } from '../../../support/fake-cluster.ts';
-import { variant } from '../../../support/variants.ts';
 
 const cluster = new FakeCluster('built');
 const RESTORE = 'snapshot restore lab';
@@ -57,7 +56,7 @@ it('stops no member if a host cannot make the new data', async () => {
   expect(cluster.lastChanges).toContain('stop for good');
 });
 
-variant('takes a client’s revocation from a snapshot, but none of a CA, a member or another cluster', async () => {
+it('takes a client’s revocation from a snapshot, but none of a CA, a member or another cluster', async () => {
   const { ca, issued } = await cluster.state.read();
   const authority = inspectCertificate(ca.client?.certificatePem ?? '');
   const member = inspectCertificate(issued['pi1/server']?.certificatePem ?? '');
