@@ -59,7 +59,7 @@ export const ETCD_PROGRAM = /^(?:.*\/)?etcd(?:-server|-member|-wrapper|-?v?\d[\w
  * A client's argument that looks like etcd's program, with the word after it: a host and its port, a host such as `etcd1.lan`,
  * or the library `etcd3gw`.
  */
-const NAMESAKE = /^\S+[: ]\d{4,5}(?: |$)|^etcd-?\d\w*(?: |\.[a-z])/;
+const NAMESAKE = /^\S+[: ]\d{4,5}(?: |$)|^etcd-?\d\w*(?: (?!--\w)|\.[a-z])/;
 const SHELL = /^(?:.*\/)?(?:ba|da|a|k|z)?sh$/;
 
 /** Returns the words that a shell runs, as in `sh -c "exec etcd …"`; any other command as it is. */
@@ -81,7 +81,7 @@ export function getEtcdArguments(wrapped: readonly SourcedValue[]): SourcedValue
   // A word can look like the program and be a flag's value, as in "--data-dir /var/lib/etcd" or "-u etcd".
   const isFlagValue = (word: string, index: number): boolean => {
     const previous = command[index - 1]?.value ?? '';
-    const awaitsValue = /^-[^=]*$/.test(previous) && !DOCKER_SWITCH.test(previous);
+    const awaitsValue = /^-(?!-$)[^=]*$/.test(previous) && !DOCKER_SWITCH.test(previous);
     // After a short flag, only the bare word "etcd" is taken for its value: "-d IMAGE" names the image.
     return awaitsValue && (word === 'etcd' || /^--\w/.test(previous));
   };

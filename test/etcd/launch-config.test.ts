@@ -57,6 +57,8 @@ it.each<[command: string[], found: string[] | undefined]>([
   [['wait-for-it', 'etcd:2379', '--', 'app'], undefined],
   [['dockerize', '-wait', 'tcp://etcd-0.etcd:2379', 'app'], undefined],
   [['sh', '-c', 'wait-for-it etcd1:2380 && etcd --debug'], ['--debug']],
+  [['wait-for-it', 'etcd2:2380', '--', 'etcd', '--debug'], ['--debug']],
+  [['nice', 'etcd3', '--debug'], ['--debug']],
   [['etcd3', '--debug'], ['--debug']],
   [['nice', '/usr/bin/etcd3', '--debug'], ['--debug']],
   [['env', 'etcd-3.5.16', '--debug'], ['--debug']],
