@@ -54,6 +54,9 @@ it.each([
   ['/srv/app.py', python('host=host', 'cache = redis.Redis(host="cache.test", port=6379)')],
   ['/srv/app.ts', "new Pool({ host: 'db.test' });\nconst client = new Etcd3({ hosts: [config.url] });\n"],
   ['/srv/app.js', "const HOOK = 'https://hooks.test/a';\nconst client = new Etcd3({ hosts });\n"],
+  ['/srv/app.py', python('sys.argv[1], 2379', 'cache = redis.Redis(host="cache.test")')],
+  ['/srv/app.py', python('host=CONFIG["kv"]', 'CONFIG = {"hook": "https://hooks.test/a"}')],
+  ['/srv/app.js', "const HOOK = 'https://hooks.test/a';\nconst client = new Etcd3(options);\n"],
   ['/usr/local/bin/app', python('host=settings.HOST')],
   ['/srv/app.py', python('\n  port=2379,\n  host=args.host\n')],
   ['/srv/app.js', 'const client = new Etcd3({ hosts: hostList });\n'],
@@ -89,8 +92,15 @@ it('keeps a literal host beside the computed one of another service', () => {
   expect(listUrls(text, { fileName: '/srv/app.py' })).toEqual(['http://kv1:2379']);
 });
 
-it.each(['host = "kv1"', 'def connect(host="kv1"):'])('takes the host of the variable in %s', (above) => {
-  expect(listUrls(python('host=host', above), { fileName: '/srv/app.py' })).toEqual(['http://kv1:2379']);
+it.each([
+  ['host=host', 'host = "kv1"'],
+  ['host=host', 'def connect(host="kv1"):'],
+  ['host=host', 'connect(host="kv1")\ndef connect(host):'],
+  ['HOST, 2379', 'HOST = "kv1"'],
+  ['host=CONFIG["host"]', 'DB = {"host": "db.test"}\nCONFIG = {"host": "kv1"}'],
+  ['**options', 'options = {\n  "host": "kv1",\n}'],
+])('follows %s to %j', (call, above) => {
+  expect(listUrls(python(call, above), { fileName: '/srv/app.py' })).toEqual(['http://kv1:2379']);
 });
 
 it('adds a file to etcd’s call, not to the client of another library', () => {

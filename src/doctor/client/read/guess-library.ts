@@ -5,6 +5,7 @@
 
 import type { ClientFileRole } from '../evidence.ts';
 import { type Literal, quoteLike } from './literals.ts';
+import { splitName } from './roles.ts';
 import { type Field, parseOnce, type Section, type Source, type Splice, slice, type TextRange } from './source.ts';
 
 export interface Library {
@@ -64,26 +65,43 @@ function findEmptyArgument({ text }: Source, from: number, name: string): TextRa
   return { start: from + found.index, end: from + found.index + found[0].length };
 }
 
-/** Opens a client of python-etcd3, etcd3gw or Node's etcd3. Other libraries have a `client(` too, such as boto3. */
-export const CALL = /\bEtcd3(?:Client)?\(|(?:\betcd3[\w.]{0,20}\.|(?<![\w.]))client\(/;
-const matchOpen = ({ source }: RegExp): RegExp => new RegExp(`(?:${source})(?:[^()]|\\([^()]*\\))*$`);
-const OPEN_CALL = matchOpen(CALL);
-/** Not the parameters of a Python function, whose defaults are values of its variables. */
-const ANY_OPEN_CALL = matchOpen(/\w\((?<!def \w{1,99}\()/);
-const getTextBefore = ({ text }: Source, { start }: TextRange): string => text.slice(Math.max(0, start - 500), start);
+/** Opens a client of python-etcd3, etcd3gw or Node's etcd3, which may be imported under any name. boto3 has a `client(` too. */
+export const CALL = /\b(?:Etcd3Client|Etcd3|(?<!(?:boto3|[sS]ession)\.)client)\(/;
 
 /** A configuration file or a Dockerfile may name a library, but does not call it. */
 const isCode = parseOnce(({ text, currentFile: { path = '' } }) =>
   /\.\w+$/.test(path) ? /\.(?:py|[cm]?[jt]s|java|kt|go)$/.test(path) : CALL.test(text),
 );
 
-/** Whether a place is among the arguments of the library's call. */
-export const isArgument = (source: Source, place: TextRange, { isInTemplate }: Library): boolean =>
-  isInTemplate ?? OPEN_CALL.test(getTextBefore(source, place));
+const OPEN_CALL = /(?<![\w.])([\w.]+)\((?:[^()]|\([^()]*\))*$/;
+const getTextBefore = ({ text }: Source, start: number): string => text.slice(Math.max(0, start - 500), start);
 
-/** Whether a literal is the value of a variable, and not a keyword argument of the same name in some call. */
-export const isAssigned = (source: Source, literal: Literal): boolean =>
-  !ANY_OPEN_CALL.test(getTextBefore(source, literal));
+/** The name of the call, such as `redis.Redis`, among whose arguments an offset is. */
+const findCallee = (source: Source, start: number): string | undefined =>
+  OPEN_CALL.exec(getTextBefore(source, start))?.[1];
+
+/** Whether an offset is among the arguments of the library's call. */
+export const isArgument = (source: Source, start: number, { isInTemplate }: Library): boolean =>
+  isInTemplate ?? CALL.test(`${findCallee(source, start)}(`);
+
+const listDefined = parseOnce(
+  ({ text }) => new Set(Array.from(text.matchAll(/\b(?:def|class|function) (\w+)/g), ([, name]) => name)),
+);
+
+/**
+ * Whether an expression may have this literal's value: as a variable, as an entry of an object, or as a parameter of a function
+ * in this file.
+ * @param expressions in lowercase words, such as "config host"
+ */
+export function isReferredTo(source: Source, literal: Literal, expressions: ReadonlySet<string>): boolean {
+  const name = splitName(literal.name);
+  const objects = literal.enclosingNames.split(' ').map((_, index, words) => words.slice(index).join(' '));
+  if (objects.some((object) => expressions.has(`${object} ${name}`))) return true;
+  if (/^hosts?$/.test(name) && objects.some((object) => expressions.has(object))) return true;
+  if (!expressions.has(name)) return false;
+  const callee = findCallee(source, literal.start);
+  return callee === undefined || listDefined(source).has(callee);
+}
 
 const IDENTIFIER = /^(?!(?:true|false)$)[a-z_$][\w$.]*$/i;
 
@@ -95,28 +113,36 @@ export function isExpression(source: Source, { values: [value], within }: Litera
   return isIndex || IDENTIFIER.test(source.text.slice(value.start, value.end));
 }
 
-/** Groups: the setting, and the first name in its expression, as in `host=os.getenv(…)` or `hosts: [URL]`. `{ hosts }` has none. */
-const COMPUTED_HOST = /(?<![\w.])(hosts?)(?: ?[=:][\s[.]{0,40}([a-z_$][\w$.]{0,99})|(?=\s{0,40}[,})]))/gi;
+/** A name with its attributes and keys, as in `config.etcd["host"]`. */
+const PATH = /[a-z_$][\w$.]{0,99}(?:\[["']\w{1,99}["']\]){0,9}/.source;
+/**
+ * `host=os.getenv(…)`, `hosts: [URL]`, `{ hosts }`, or a first argument without a keyword: `client(HOST, 2379)`,
+ * `client(**options)`.
+ */
+const COMPUTED_HOST = new RegExp(
+  `(?<![\\w.])(?<name>hosts?)(?: ?[=:][\\s[.]{0,40}(?<value>${PATH})|(?=\\s{0,40}[,})]))|(?<=\\([\\s*]{0,40})(?<first>${PATH})(?![\\w$.]| ?=)`,
+  'gi',
+);
 const OPEN_COMMENT = /(?<!\S)(?:#|\/\/).*$/;
 
-/** The hosts that the library's call computes. Each has the first name of its expression as its text. */
+/** The hosts that the library's call computes. Each has the start of its expression as its text. */
 export function listComputedHosts(source: Source, range: TextRange, library: Library): Literal[] {
   if (!(library.isInTemplate ?? isCode(source))) return [];
-  return [...slice(source, range).matchAll(COMPUTED_HOST)].flatMap(
-    ({ 0: whole, 1: name = '', 2: text = name, index }) => {
-      const start = range.start + index;
-      const end = start + whole.length;
-      const isInComment = OPEN_COMMENT.test(getTextBefore(source, { start, end }));
-      if (isInComment || !isArgument(source, { start, end }, library)) return [];
-      const values = [{ start: end - text.length, end, text, requote: String }];
-      return { key: '', name, start, end, values, text, enclosingNames: '', isUnusablePath: false };
-    },
-  );
+  return [...slice(source, range).matchAll(COMPUTED_HOST)].flatMap(({ 0: whole, groups = {}, index }) => {
+    const { name = 'host', first, value: text = first ?? name } = groups;
+    const start = range.start + index;
+    const end = start + whole.length;
+    // A template's first argument is the lookup's name.
+    if (first !== undefined && library.isInTemplate) return [];
+    if (!isArgument(source, start, library) || OPEN_COMMENT.test(getTextBefore(source, start))) return [];
+    const values = [{ start: end - text.length, end, text, requote: String }];
+    return { key: '', name, start, end, values, text, enclosingNames: '', isUnusablePath: false };
+  });
 }
 
 /** The expression as a variable whose value is not known. */
 export function toUnresolved(literal: Literal): Literal {
-  const text = `\${${literal.text}}`;
+  const text = `\${${literal.name}}`;
   return { ...literal, text, values: literal.values.map((value) => ({ ...value, text })) };
 }
 

@@ -9,8 +9,8 @@ import { type ClientFileRole, FILE_ROLES } from '../evidence.ts';
 import {
   addArguments,
   isArgument,
-  isAssigned,
   isExpression,
+  isReferredTo,
   type Library,
   listComputedHosts,
   readLibraryUse,
@@ -169,12 +169,12 @@ function resolveExpressions(source: Source, range: TextRange, library: Library):
   );
   const computed = listComputedHosts(source, range, library);
   if (computed.length === 0) return values;
-  const names = new Set(computed.map(({ text }) => text));
+  const paths = new Set(computed.map(({ text }) => splitName(text)));
   const isOwn = (each: Literal) =>
-    (names.has(each.name) && isAssigned(source, each)) ||
+    isReferredTo(source, each, paths) ||
     isAboutEtcd(each) ||
     /:2379\b/.test(each.text) ||
-    isArgument(source, each, library);
+    isArgument(source, each.start, library);
   const kept = values.filter((each) => !(isHostSetting(each) || ADDRESS.test(each.text)) || isOwn(each));
   return findEndpoints(kept, true).length > 0 ? kept : [...computed.map(toUnresolved), ...kept];
 }
