@@ -114,13 +114,13 @@ export function isExpression(source: Source, { values: [value], within }: Litera
 }
 
 /** A name with its attributes and keys, as in `config.etcd["host"]`. */
-const PATH = /[a-z_$][\w$.]{0,99}(?:\[["']\w{1,99}["']\]){0,9}/.source;
+const EXPRESSION = /[a-z_$][\w$.]{0,99}(?:\[["']\w{1,99}["']\]){0,9}/.source;
 /**
  * `host=os.getenv(…)`, `hosts: [URL]`, `{ hosts }`, or a first argument without a keyword: `client(HOST, 2379)`,
  * `client(**options)`.
  */
 const COMPUTED_HOST = new RegExp(
-  `(?<![\\w.])(?<name>hosts?)(?: ?[=:][\\s[.]{0,40}(?<value>${PATH})|(?=\\s{0,40}[,})]))|(?<=\\([\\s*]{0,40})(?<first>${PATH})(?![\\w$.]| ?=)`,
+  `(?<![\\w.])(?<name>hosts?)(?: ?[=:][\\s[.]{0,40}(?<value>${EXPRESSION})|(?=\\s{0,40}[,})]))|(?<=\\([\\s*]{0,40})(?<first>${EXPRESSION})(?![\\w$.]| ?=)`,
   'gi',
 );
 const OPEN_COMMENT = /(?<!\S)(?:#|\/\/).*$/;

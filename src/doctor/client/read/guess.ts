@@ -159,7 +159,7 @@ function toSchemeField(toggle: Literal): Field {
 }
 
 /**
- * Drops the expressions of source code. If one is the client's address, only a constant of its name or an address of etcd
+ * Drops the expressions of source code. If one is the client's address, only a value that it names or an address of etcd
  * may stand for it, because the file's other addresses belong to other services. Without one, it is not known.
  */
 function resolveExpressions(source: Source, range: TextRange, library: Library): Literal[] {
@@ -169,9 +169,9 @@ function resolveExpressions(source: Source, range: TextRange, library: Library):
   );
   const computed = listComputedHosts(source, range, library);
   if (computed.length === 0) return values;
-  const paths = new Set(computed.map(({ text }) => splitName(text)));
+  const expressions = new Set(computed.map(({ text }) => splitName(text)));
   const isOwn = (each: Literal) =>
-    isReferredTo(source, each, paths) ||
+    isReferredTo(source, each, expressions) ||
     isAboutEtcd(each) ||
     /:2379\b/.test(each.text) ||
     isArgument(source, each.start, library);
