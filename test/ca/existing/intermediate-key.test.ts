@@ -57,13 +57,13 @@ variant('gets another passphrase with --encrypt-ca', async () => {
   await expectEncrypted('ca-key.pem', OWN);
 });
 
-it('has none under a parent without one', async () => {
+it('has no passphrase under a parent without one', async () => {
   await createRoot();
   await cluster.expectRun(`${REPLAY} --yes`, 0, WARNING, { env });
   expect(await cluster.state.cas.key('client')).toContain('BEGIN PRIVATE KEY');
 });
 
-variant('gets it in a rotation once the parent has one', async () => {
+variant('gets the parent’s new passphrase in a rotation', async () => {
   await createRoot();
   await cluster.expectRun(`${REPLAY} --yes`, 0, WARNING, { env });
   const oldKey = (await cluster.state.cas.key('client')) ?? '';
