@@ -5,7 +5,7 @@ import { findEtcd } from '../setup/etcd.ts';
 import { BuiltHome } from '../support/home.ts';
 import { JsonOutput } from './json-output.ts';
 
-const output = new JsonOutput('output-f07bf974/cluster-output.ndjson');
+const output = new JsonOutput('output-b2427efa/cluster-output.ndjson');
 const binaries = await findEtcd('3.5');
 const home = new BuiltHome();
 

@@ -4,15 +4,8 @@ import { Home } from '../support/home.ts';
 import { Recording } from './recording.ts';
 
 /** By command with its arguments. */
-const recording = new Recording<string[]>('output-f07bf974/flags.ndjson');
+const recording = new Recording<string[]>('output-b2427efa/flags.ndjson');
 const home = new Home();
-
-/** Flags that had no effect, and that the changelog declares as removed. */
-const REMOVED: Readonly<Record<string, readonly string[]>> = {
-  'etcd-wizard member add <profile> <name> [more...]': ['--name <>'],
-  'etcd-wizard member remove <profile> <name>': ['--address <>', '--name <>'],
-  'etcd-wizard member update <profile> [name]': ['--name <>'],
-};
 
 /** Every command accepts these, but only one page lists them. */
 let globalOptions = '';
@@ -31,7 +24,7 @@ function expectKept(command: string, help: string): void {
   expect(usage.slice(0, command.length)).toBe(command);
   expect(usage.slice(command.length), 'only optional arguments may be added').toMatch(/^( \[.*\])?$/);
   const flags = flagsIn(`${help}\n${globalOptions}`);
-  expect(recording.expected(command, flags).filter((flag) => !flags.includes(flag))).toEqual(REMOVED[command] ?? []);
+  expect(recording.expected(command, flags).filter((flag) => !flags.includes(flag))).toEqual([]);
 }
 
 describe('released command-line interface', () => {

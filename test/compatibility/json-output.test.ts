@@ -9,7 +9,7 @@ import { beforeAll, it } from 'vitest';
 import { Home } from '../support/home.ts';
 import { JsonOutput } from './json-output.ts';
 
-const output = new JsonOutput('output-f07bf974/json-output.ndjson');
+const output = new JsonOutput('output-b2427efa/json-output.ndjson');
 const home = new Home();
 
 const PROFILE = `schemaVersion: 1
@@ -19,20 +19,6 @@ hosts:
 `;
 const VAULT =
   'ca: { source: vault, vault: { address: "https://127.0.0.1:1", auth: token, mount: pki, roles: { server: etcd, peer: etcd, client: etcd } } }\n';
-
-/** A finding has one id. The changelog names those that replace these for the same lines. */
-const RETIRED_IDS = `
-  advertise-client-urls-missing auth-failed auth-no-user auth-token-setting auto-tls-failed below-consumer-minimum
-  certificate-malformed cipher-suites-setting data-dir-mode data-dir-not-empty discovery-failed dns-failure
-  election-timeout file-is-directory fips-mode host-not-allowed https-without-files initial-cluster-duplicate
-  key-kind-unsupported key-not-pem listen-url-with-name member-data-lost name-constraint no-common-cipher
-  no-endpoint-given path-length peer-without-server-auth platform-rules port-privileged request-too-large
-  selinux-denied separate-http-listener server-too-old start-limit thread-limit unit-invalid wal-damaged`
-  .trim()
-  .split(/\s+/);
-const ONE_ID = {
-  fields: [/^findings\[\]\.(?:variant|aliasOf)\b/, ...RETIRED_IDS.map((id) => `findings[].id = ${id}`)],
-};
 
 beforeAll(async () => {
   home.refuseSsh();
@@ -67,5 +53,5 @@ it.each([
   // Lines of different clusters contradict each other, so each is explained by itself, too.
   const alone: string[] = [];
   for (const line of log?.split('\n').filter(Boolean) ?? []) alone.push((await run(line)).stdout);
-  output.check(args, code, [stdout, ...alone].join('\n'), log === undefined ? {} : ONE_ID);
+  output.check(args, code, [stdout, ...alone].join('\n'));
 });

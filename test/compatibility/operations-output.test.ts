@@ -2,37 +2,16 @@
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, it } from 'vitest';
+import { fakeReboots } from '../features/restart/fake-reboots.ts';
 import { FakeCluster } from '../support/fake-cluster.ts';
 import { variant, variants } from '../support/variants.ts';
 import { type Breaks, JsonOutput } from './json-output.ts';
 
-const output = new JsonOutput('output-f07bf974/operations-output.ndjson');
+const output = new JsonOutput('output-b2427efa/operations-output.ndjson');
 const cluster = new FakeCluster('built');
 
-const BREAKS: Readonly<Record<string, Breaks>> = {
-  // A new cluster has a revocation list from the start, so a revocation creates no file and changes no setting.
-  'certs revoke lab app --yes': {
-    fields: [
-      '<plan>.plan.actions[]<files>.files[].change = create',
-      '<plan>.plan.actions[]<files>.files[].content<text>.kind: string',
-      '<plan>.plan.actions[]<files>.files[].content<text>.kind = text',
-      '<plan>.plan.actions[]<files>.files[].content<text>.text: string',
-      '<plan>.plan.actions[]<files>.files[].before: string',
-    ],
-  },
-  // Backups are on by default, so this cluster's profile has `snapshots: false` in place of no value.
-  'snapshot schedule lab --yes': { fields: ['<plan>.plan.changes[].from: null'] },
-  // A finding has one id, which here is `host-reinstalled`.
-  'doctor lab': { fields: ['findings[].id = member-down', /^findings\[\]\.variant\b/] },
-  // A restore raises the revision, so the note about watchers is gone.
-  'snapshot restore lab SNAPSHOT --over lab --yes': {
-    fields: [
-      '<plan>.plan.findings[].id = watchers-miss-changes',
-      '<plan>.plan.findings[].severity = note',
-      '<plan>.plan.findings[].remedy[]: string',
-    ],
-  },
-};
+/** By command line. */
+const BREAKS: Readonly<Record<string, Breaks>> = {};
 
 /** @param situation distinguishes the recordings of one command */
 async function check(line: string, situation = ''): Promise<void> {
@@ -61,11 +40,23 @@ it.each([
     'handoff program lab --client app --out app --yes',
     'certs revoke lab app --yes',
   ]),
+  ...variants([
+    'handoff program lab --client web --out web --yes',
+    'handoff limit lab web --prefix /web/ --yes',
+    'handoff list lab',
+    'handoff remove lab web --yes',
+  ]),
+  ['snapshot save lab --to kits --with-state --passphrase-file secret'],
   ['snapshot schedule lab --yes', 'snapshot list lab', 'drill lab --dry-run', 'upgrade lab --dry-run'],
   ['snapshot save lab --to saved', 'snapshot show SNAPSHOT', 'snapshot restore lab SNAPSHOT --over lab --yes'],
   ...variants(['restart lab --yes', 'member remove lab pi3 --yes', 'uninstall lab --dry-run']),
 ])('keeps the released fields and exit codes of %s and the commands after it', async (...lines) => {
   for (const line of lines) await check(line);
+});
+
+variant('keeps the released fields and exit codes of a reboot', async () => {
+  fakeReboots(cluster).pendingUpdates.add('pi2');
+  for (const line of ['restart lab --reboot --dry-run', 'restart lab pi2 --reboot --yes']) await check(line);
 });
 
 variant('keeps the released fields and exit codes after a host has lost its member', async () => {

@@ -1,5 +1,5 @@
 /**
- * What a release answered, one command a line. The folder names the release: f07bf974 is 1.7.0.
+ * What a release answered, one command a line. The folder names the release: b2427efa is 2.0.0.
  * To record another release, run these tests in its checkout with RECORD=1
  * and take the files that they write; for a new command add a line without an answer first: `["COMMAND", {}]`.
  */
