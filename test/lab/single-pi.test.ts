@@ -25,7 +25,8 @@ beforeAll(async () => {
   lab = await Lab.start({ hosts: 3 });
   const { address, dnsName } = lab.host(0);
   const hosts = [{ name: 'etcd-az1', address, dnsNames: [dnsName], ssh: { user: 'pi' } }];
-  const etcd = { dataDir: '/var/lib/etcd/homelab' };
+  // The folder that `new` chooses.
+  const etcd = { dataDir: '/var/lib/etcd-data/homelab' };
   await run('profile', 'import', await lab.controller.profile({ hosts, etcd, addressing: 'dns' }), '--yes');
   await run('replay', 'homelab', '--yes');
   await run('certs', 'export', 'homelab', '--client', 'root', '--out', 'root');
@@ -39,7 +40,7 @@ afterAll(async () => {
 it('moves the data to an SSD by the printed steps, without a lost write', async () => {
   unmount = await ownDisk(lab.host(0), '/mnt/ssd', join(lab.controller.home, '..'));
   const profile = '.config/etcd-wizard/profiles/homelab.yaml';
-  await lab.controller.exec('sed', ['-i', 's,/var/lib/etcd/homelab,/mnt/ssd/etcd,', profile]);
+  await lab.controller.exec('sed', ['-i', 's,/var/lib/etcd-data/homelab,/mnt/ssd/etcd,', profile]);
   let copy: string[] = [];
   await whileWriting(lab, async () => {
     const { stderr } = await lab.run(['plan', 'homelab']);
