@@ -29,12 +29,22 @@ const unread: Break = ({ evidence }) => {
   Object.assign(evidence, { source: 'endpoints', members: [host], dials: [], client: undefined });
 };
 
+/** @param host undefined if it is the SSH login that needs the password */
+const lacksPassword = (host: string | undefined): Break =>
+  all(has({ host, sshError: 'no-terminal' }), ({ evidence }) => void Object.assign(evidence, { source: 'endpoints' }));
+
 describe('a cluster without a finding', () => {
   it.each<[string, Break, string, string, string, number]>([
     ['serves', all(), 'works', 'ok', 'No problems found', 0],
     ['only completes handshakes', withoutRequests, 'unchecked', 'unknown', 'pi1, pi2', 0],
     ['has a member that was not asked', has({ sample: undefined }), 'unchecked', 'unknown', 'pi2 could not', 0],
     ['has a host without a login', has({ sshError: 'authentication' }), 'unchecked', 'unknown', 'login to pi2', 6],
+    ['lacks a sudo password', has({ sshError: 'no-terminal' }), 'unchecked', 'unknown', 'login to pi2', 6],
+    ['has a host without SSH', has({ sshError: 'connect' }), 'unchecked', 'unknown', 'login to pi2', 6],
+    ['has an unknown host key', has({ sshError: 'host-key-unknown' }), 'unchecked', 'unknown', 'login to pi2', 6],
+    ['has a withheld host', has({ sshError: 'host-withheld' }), 'unchecked', 'unknown', 'login to pi2', 0],
+    ['has no profile and lacks a sudo password', lacksPassword('pi@pi2'), 'unchecked', 'unknown', 'login to pi2', 6],
+    ['has no profile and a guessed login', lacksPassword(undefined), 'unchecked', 'unknown', 'login to pi2', 0],
     ['has a member that does not serve', hasPart('sample', { healthy: false }), 'fails', 'bad', 'pi2 fail', 5],
     [
       'has policy constraints',

@@ -43,6 +43,7 @@ describe('no false success', { timeout: 180_000 }, () => {
     const { code, stdout } = await diagnose('wrong', '--json');
     expect({ code, ...JSON.parse(stdout).verdict }).toMatchObject({ code: 6, result: 'unchecked' });
     expect((await diagnose('wrong')).stdout).toContain('sudo');
+    expect(await lab.run(['doctor', 'homelab'])).toMatchObject({ code: 6 });
     expect(await diagnose(USERS.pat.password)).toMatchObject({ code: 0 });
   });
 

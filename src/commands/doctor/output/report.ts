@@ -135,17 +135,23 @@ export const toDiagnosisJson = (inspection: VerdictInput) => ({
   verdict: decideVerdict(inspection),
 });
 
-/** A partial check exits with 0, unless it saw nothing, left out a crashed etcd, or was refused access to a host. */
+/** A partial check exits with 0, unless it saw nothing, left out a crashed etcd, or lacked access to a host. */
 export function getExitCode(evidence: Evidence, diagnosis: Diagnosis): number {
   const verdict = decideVerdict({ evidence, diagnosis });
   if (verdict.result === 'fails') return EXIT.findings;
   const isUnknown = isUnseen(verdict, 'etcd') || evidence.hasCrashedCluster || hasSeenNothing(evidence);
-  return isUnknown || wasRefused(evidence) ? EXIT.unknown : EXIT.ok;
+  return isUnknown || lacksAccess(evidence) ? EXIT.unknown : EXIT.ok;
 }
 
-/** Without a profile, the doctor also tries logins that the user has not named, so only sudo's refusal counts. */
-const wasRefused = ({ source, members }: Evidence): boolean =>
-  members.some(({ sshError }) => sshError === 'privilege' || (source === 'profile' && sshError === 'authentication'));
+function lacksAccess({ source, members }: Evidence): boolean {
+  return members.some(({ host, sshError }) => {
+    // The user has decided that a withheld host gets no login.
+    if (source === 'profile') return sshError !== undefined && sshError !== 'host-withheld';
+    // Without a profile, the doctor also tries logins that the user has not named, so only sudo counts. A member has a
+    // host once its login has succeeded.
+    return sshError === 'privilege' || (sshError === 'no-terminal' && host !== undefined);
+  });
+}
 
 /** Whether no host could be read, and no port of etcd was tried. */
 function hasSeenNothing({ source, members, dials }: Evidence): boolean {

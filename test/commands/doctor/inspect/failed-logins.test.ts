@@ -26,7 +26,7 @@ describe('a sudo password without a terminal', () => {
   it.each([
     ['is the answer if nothing was seen', `${locked}`, 64],
     ['is the answer of a repair, too', `${locked} --fix --yes`, 64],
-    ['is a gap beside a host that was inspected', `${locked} ${open}`, 0],
+    ['is a gap beside a host that was inspected', `${locked} ${open}`, 6],
     ['is a gap beside an endpoint', `${locked} --endpoints http://${ADDRESSES.pi1}:${PORTS.client}`, 5],
     ['is a gap of a saved cluster', 'lab', 5],
   ])('%s, and names its flag', async (_, flags, code) => {
