@@ -77,15 +77,16 @@ export async function findNewerBackup(
       if (error.code === 'interrupted') throw error;
       // A missing or mistyped passphrase is no reason to give up a kit's newer data.
       if (backup.path !== undefined && (await isKit(backup.path))) throw createKitError(backup.path, error);
-      // A damaged file is of no use, but one that could not be fetched still has its data.
-      rejectedBackups.push({ backup, why: formatError(error), ...(error.code !== 'bad-input' && { isUndone: true }) });
+      // Also a damaged file shows that there were later writes, and another place may have an intact copy of it.
+      rejectedBackups.push({ backup, why: formatError(error), isUndone: true });
     } finally {
       if (file !== best.file) await releaseData(file);
     }
   }
   // Hosts and off-site copies whose backups could not be listed.
   const errors = [...hosts, copies].flatMap((location) => location?.error ?? []);
-  const rejectedNewer = rejectedBackups.find(({ backup }) => backup.revision > best.revision);
+  const ahead = rejectedBackups.filter(({ backup }) => backup.revision > best.revision);
+  const rejectedNewer = ahead.find(({ isUndone }) => isUndone) ?? ahead[0];
   return {
     file: best.file,
     findings: [rejectedNewer && warnOfUnused(rescue, rejectedNewer), errors.length > 0 && warnOfUnlisted(errors)],
@@ -124,7 +125,9 @@ const warnOfUnused = (
     what: t`The backup ${name} has a higher revision (${revision}), but is not used.`,
     ...reason,
     remedy: [
-      t`If it has the data that you want, restore it after the rescue:`,
+      reason.isUndone
+        ? t`If you can get an intact copy of it, restore that after the rescue:`
+        : t`If it has the data that you want, restore it after the rescue:`,
       formatRestoreCommand(reference, path ?? name, { over: loaded.profile.name }),
     ],
   });

@@ -141,10 +141,12 @@ describe('a rescue with a backup', () => {
     expect(end).toEqual({ code: 0, revision: 9, findings: ['backup-unused'] });
   });
 
-  it('that is damaged names it, and restores the survivor’s data', async () => {
+  it('that is damaged restores the survivor’s data, but exits with 4', async () => {
     const name = await cluster.saveBackup({ revision: 57 });
     await writeFile(join(cluster.path, name), cluster.formatData({ revision: 57 }).subarray(0, 5000));
-    expect(await rescueWith({ revision: 1 })).toEqual({ code: 0, revision: 9, findings: ['backup-unused'] });
+    // A later one from another history must not hide it.
+    await cluster.saveBackup({ revision: 60, memberIds: STRANGERS }, { day: 2 });
+    expect(await rescueWith({ revision: 1 })).toEqual({ code: 4, revision: 9, findings: ['backup-unused'] });
   });
 });
 
