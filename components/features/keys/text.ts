@@ -1,5 +1,6 @@
 /** Formats folders, keys and values for the screens, the plain menu and the command. */
 
+import { isUtf8 } from 'node:buffer';
 import { clean } from '../../../src/base/clean.ts';
 import { formatCount, formatDuration } from '../../../src/base/format.ts';
 import { t } from '../../../src/base/language.ts';
@@ -65,9 +66,10 @@ export interface ValueText {
   isRedacted: boolean;
 }
 
+export const isBinaryValue = (value: Buffer): boolean => !isUtf8(value) || value.includes(0);
+
 export function formatValue(value: Buffer, maxBytes = value.length): ValueText {
-  const isValidUtf8 = Buffer.from(value.toString()).equals(value);
-  const isBinary = !isValidUtf8 || value.includes(0);
+  const isBinary = isBinaryValue(value);
   const original = value.toString(isBinary ? 'latin1' : 'utf8', 0, maxBytes);
   // Secrets are hidden first, because escapes would keep them from being recognized.
   const redacted = hideSecrets(original);
@@ -88,7 +90,7 @@ export function describeKey(key: LiveKey): { facts: string[][]; notes: string[];
       ...(value.length === 0 ? [t`The value is empty.`] : []),
       ...(isBinary ? [t`The value is binary; unprintable bytes are escaped.`] : []),
       ...(value.length > MAX_SHOWN_BYTES ? [t`Only the first ${formatBytes(MAX_SHOWN_BYTES)} are shown.`] : []),
-      ...(isRedacted ? [t`Secrets are left out; etcdctl in the shell prints them.`] : []),
+      ...(isRedacted ? [t`Secrets are left out; "keys --key" gives them to a pipe.`] : []),
     ],
     valueLines: text === '' ? [] : text.replace(/\n$/, '').split('\n'),
   };

@@ -1,14 +1,15 @@
 /** `keys`: prints one page of a running cluster's keys, or one key with its value. */
 
-import type { LiveKey, LivePage } from '../../../components/features/keys/browser.ts';
+import type { AnsweringMember, LiveKey, LivePage } from '../../../components/features/keys/browser.ts';
 import {
   describeEmptyPage,
   describeKey,
   describeLostQuorum,
   formatLeaseId,
   formatPageHeading,
-  formatValue,
+  isBinaryValue,
 } from '../../../components/features/keys/text.ts';
+import { isHostile } from '../../base/clean.ts';
 import { EXIT, WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { quoteAll } from '../../base/quote.ts';
@@ -37,8 +38,9 @@ export async function runKeys(
     if (key === '' || prefix !== undefined)
       throw new WizardError('usage', t`--key takes the whole name of a key, and no prefix beside it.`);
     const found = await withKeyBrowser(io, reference, (browser) => browser.read(parseKey(key)));
-    if (io.flags.json) io.out(formatJsonLine(toKeyJson(found)));
-    else printKey(io, found);
+    if (io.flags.json) io.out(formatKeyJson(found));
+    else if (io.stdout.isTTY) printKey(io, found);
+    else await writeValue(io, found);
     return EXIT.ok;
   }
   const query = { prefix: parseKey(prefix ?? ''), filter: filter && parseKey(filter), from: from && parseKey(from) };
@@ -50,10 +52,20 @@ export async function runKeys(
   return EXIT.ok;
 }
 
+function warnOfLostQuorum(io: CommandIo, answer: AnsweringMember): void {
+  const warning = describeLostQuorum(answer);
+  if (warning !== undefined) io.err(`▲ ${warning}`);
+}
+
+/** Bypasses `io.out`, which escapes bytes, hides secrets and adds a line break. */
+async function writeValue(io: CommandIo, key: LiveKey): Promise<void> {
+  warnOfLostQuorum(io, key);
+  await new Promise((resolve) => io.stdout.write(key.value, resolve));
+}
+
 export function printKey(io: CommandIo, key: LiveKey): void {
   const { facts, notes, valueLines } = describeKey(key);
-  const warning = describeLostQuorum(key);
-  if (warning !== undefined) io.err(`▲ ${warning}`);
+  warnOfLostQuorum(io, key);
   io.out(formatKey(key.name), 'as-is');
   for (const text of [...formatTable(facts), ...notes]) io.out(text);
   if (valueLines.length > 0) io.out(['', ...valueLines].join('\n'), 'as-is');
@@ -61,8 +73,7 @@ export function printKey(io: CommandIo, key: LiveKey): void {
 
 /** Names are printed whole, so that each can be the argument of the next command. */
 function printPage(io: CommandIo, reference: string, page: LivePage, query: KeyQuery): void {
-  const warning = describeLostQuorum(page);
-  if (warning !== undefined) io.err(`▲ ${warning}`);
+  warnOfLostQuorum(io, page);
   io.out(formatPageHeading(page, query));
   if (page.entries.length === 0) io.out(describeEmptyPage(page, query));
   for (const { name } of page.entries) io.out(`  ${formatKey(name)}`, 'as-is');
@@ -97,20 +108,22 @@ const toPageJson = ({ member, hasQuorum, total, entries, next }: LivePage, { pre
   next: next === undefined ? null : formatArgument(next),
 });
 
-function toKeyJson({ member, hasQuorum, name, value, lease, leaseSeconds, ...revisions }: LiveKey) {
-  const { text, isBinary, isRedacted } = formatValue(value);
-  // The JSON writer hides secrets once more, and may find one only in the escaped text.
-  const isHidden = isRedacted || hasSecret(text);
-  return {
+/** Bypasses `formatJsonLine`, which would alter the value. */
+function formatKeyJson({ member, hasQuorum, name, value, lease, leaseSeconds, ...revisions }: LiveKey): string {
+  const binary = isBinaryValue(value);
+  const json = JSON.stringify({
     member,
     quorum: hasQuorum,
     key: formatExactName(name),
     bytes: value.length,
     ...revisions,
     lease: lease === '0' ? null : { id: formatLeaseId(lease), secondsLeft: leaseSeconds ?? null },
-    binary: isBinary,
-    redacted: isHidden,
-    exact: !isHidden && Buffer.from(text).equals(value),
-    value: text,
-  };
+    binary,
+    value: value.toString(binary ? 'base64' : 'utf8'),
+  });
+  // JSON's own escapes are harmless to a terminal, and a parser gets the same text back.
+  return json.replace(/[^ -~]/gu, (character) => (isHostile(character) ? escapeForJson(character) : character));
 }
+
+const escapeForJson = (text: string): string =>
+  text.replace(/./gs, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);

@@ -5,6 +5,7 @@ import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { isHostile } from '../../../src/base/clean.ts';
 import { EndpointClient } from '../../../src/etcd-client/endpoint.ts';
 import { ClusterState } from '../../../src/state/cluster.ts';
 import { TestCluster } from '../../health/cluster.ts';
@@ -18,6 +19,8 @@ import { runningCluster } from '../../support/running-cluster.ts';
 
 const versions: EtcdVersion[] = ['3.4', DEFAULT_ETCD];
 const binaries = new Map(await Promise.all(versions.map(async (each) => [each, await findEtcd(each)] as const)));
+const PROGRAM = join(import.meta.dirname, '../../../dist/cli.js');
+const maxBuffer = 4_000_000;
 const MANY = Array.from({ length: 250 }, (_, index) => `many/password=${1000 + index}secret`);
 
 async function readJson(home: Home, ...words: string[]) {
@@ -39,7 +42,7 @@ describe.each(versions)('with etcd %s', { timeout: 120_000 }, (version) => {
         [`--endpoints=${client.url}`, '--command-timeout=60s', '--dial-timeout=60s']
           .concat('--cacert=ca.pem', '--cert=client.pem', '--key=client-key.pem')
           .concat(line.split(' ')),
-        { cwd: cluster.folder, encoding: 'utf8' },
+        { cwd: cluster.folder, encoding: 'utf8', maxBuffer },
       );
 
     beforeAll(async () => {
@@ -85,29 +88,37 @@ describe.each(versions)('with etcd %s', { timeout: 120_000 }, (version) => {
     it('have the value, revisions and lease that etcdctl reports', async () => {
       const [stored] = JSON.parse(runEtcdctl('get app/leader -w json')).kvs;
       const key = await keys('--key', 'app/leader');
-      expect(key).toMatchObject({ value: 'the value', bytes: 9, version: 2, binary: false, redacted: false });
+      expect(key).toMatchObject({ value: 'the value', bytes: 9, version: 2, binary: false });
       expect(key).toMatchObject({ revision: stored.mod_revision, createRevision: stored.create_revision });
       expect(runEtcdctl('lease list')).toContain(`\n${key.lease.id}\n`);
       expect(key.lease.secondsLeft).toBeGreaterThan(0);
     });
 
-    it('show a binary value as escapes, and the beginning of a huge one', async () => {
-      const odd = await keys('--key', 'odd\\xff\\x00');
-      expect(odd).toMatchObject({ value: '\\x1b[2J\\xff\\x00\\x5c', binary: true, lease: null });
-      expect((await keys('--key', 'huge')).value).toHaveLength(1_400_000);
-      expect((await home.run(['keys', 'lab', '--key', 'huge'])).stdout).toMatch(/\nx{64000}\n$/);
+    it('are escaped and cut off on a terminal', async () => {
+      const show = async (key: string) => (await home.run(['keys', 'lab', '--key', key], { isTyped: true })).stdout;
+      expect(await show('odd\\xff\\x00')).toContain('\n\\x1b[2J\\xff\\x00\\x5c\n');
+      expect(await show('huge')).toMatch(/\nx{64000}\n$/);
     });
 
-    it.each([
-      ['Grüße\n\t"\\x00"', { exact: true, redacted: false }],
-      ['password=hunter2secret', { exact: false, redacted: true }],
-      ['one\r\ntwo', { exact: false, redacted: false }],
-      ['\x1b[1m', { exact: false, redacted: false }],
-    ])('say in JSON whether the value %j is the stored one', async (value, expected) => {
+    it.each<[string, string | Buffer, boolean]>([
+      ['text', '\ufeffGrüße\n\t"\\x00" ', false],
+      ['a password', '{"password":"hunter2secret","url":"postgres://app:hunter2secret@db/app"}', false],
+      ['CRLF', 'one\r\ntwo\r\n', false],
+      ['controls', '\x1b[1m\x7f\x9b\u202e\u{e0001}', false],
+      ['nothing', '', false],
+      ['every byte', Buffer.from(Array.from({ length: 256 }, (_, byte) => byte)), true],
+      ['1.4 MB', 'x'.repeat(1_400_000), false],
+    ])('give a script the bytes that etcdctl prints, for %s', async (_, value, binary) => {
       await client.put('huge', value);
-      const key = await keys('--key', 'huge');
-      expect(key).toMatchObject(expected);
-      expect(key.value === value).toBe(expected.exact);
+      const stored = Buffer.from(JSON.parse(runEtcdctl('get huge -w json')).kvs[0].value ?? '', 'base64');
+      const { stdout } = await home.run(['keys', 'lab', '--key', 'huge', '--json']);
+      const key = JSON.parse(stdout);
+      expect(key.binary).toBe(binary);
+      expect(Buffer.from(key.value, binary ? 'base64' : 'utf8').equals(stored)).toBe(true);
+      expect(isHostile(stdout.trimEnd())).toBe(false);
+      const env = { HOME: home.path, PATH: process.env.PATH };
+      const piped = execFileSync(process.execPath, [PROGRAM, 'keys', 'lab', '--key', 'huge'], { env, maxBuffer });
+      expect(piped.equals(stored)).toBe(true);
     });
 
     it.each([
