@@ -222,6 +222,8 @@ export interface HostFacts {
   etcdutl?: true;
   /** If asked for. */
   etcdctl?: { path: string; version: string };
+  /** Those of the start check's programs, etcdctl and openssl, that are not installed. */
+  missingPrograms?: string[];
   kubelet?: { path: string };
   /** The distribution's etcd package. */
   package: {

@@ -86,6 +86,7 @@ export function parseFacts(records: readonly FactRecord[], context: ParseContext
     etcdBroken: etcd && !etcd.version ? { path: etcd.path, output: etcd.output } : undefined,
     etcdctl: etcdctl?.version ? { path: etcdctl.path, version: etcdctl.version } : undefined,
     etcdutl: field('etcdutl') ? true : undefined,
+    ...(field('lacks') !== undefined && { missingPrograms: listLines(records, 'lacks') }),
     kubelet: kubelet ? { path: kubelet } : undefined,
     package: parsePackage(records),
     openssl: parseOpenssl(records),

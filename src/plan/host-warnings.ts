@@ -10,6 +10,8 @@ const CONCERNED_ACTIONS: ReadonlyMap<string, readonly ActionKind[]> = new Map([
   ['clock-unsynchronised', []],
   ['address-leased', ['member-update']],
   ['mdns-name', ['member-update']],
+  ['start-check-limited', []],
+  ['start-check-absent', ['files']],
   // What the plan writes may be gone after a reboot.
   ['volatile-data', ['files']],
   ['volatile-root', ['files']],

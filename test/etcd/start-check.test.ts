@@ -1,23 +1,16 @@
-/** The script that runs before a member's start, in the computer's own shell. etcdctl is a fake; the lab has the real one. */
+/** The script that runs before a member's start, in the computer's own shell. etcdctl is a fake; the system test has the real one. */
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { LEFT_OUT, WAL_MISSING } from '../../src/doctor/checks/start-refused.ts';
+import { LEFT_OUT, REVOKED, WAL_MISSING } from '../../src/doctor/checks/start-refused.ts';
 import { listMembers } from '../../src/etcd/members.ts';
 import { getLayout } from '../../src/runtimes/index.ts';
 import { listFirstStartFolders, renderStartCheck } from '../../src/runtimes/start-check/index.ts';
 import START_CHECK from '../../src/runtimes/start-check/start-check.sh';
 import type { MemberConfiguration, RuntimeHost } from '../../src/runtimes/types.ts';
 import { profileOf } from './fixtures.ts';
-
-/** The first bytes of a log that etcd wrote, and the ID that its cluster reported. It is above 2^63. */
-const WAL_START = Buffer.from(
-  '040000000000008408041000000000002000000000000000080110bb81c7fc051a1608cdd2918bd2b881cf8e0110b298eaf1948386fccd01',
-  'hex',
-);
-const CLUSTER_ID = '14841639068965178418';
 
 const profile = profileOf();
 const [member = expect.fail(), ...otherMembers] = listMembers(profile);
@@ -31,30 +24,45 @@ beforeEach(() => {
   const configuration = { cluster: profile.name, member, otherMembers } as Partial<MemberConfiguration>;
   const host = { layout, binary: join(folder, 'etcd') } as RuntimeHost;
   writeFileSync(join(folder, 'check'), renderStartCheck(configuration as MemberConfiguration, host, START_CHECK).text);
-  answer(undefined);
+  answer({});
+  writeProgram('openssl', 'exit 1');
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-/** What the last member answers. The other one is always silent. */
-function answer(list: { clusterId: string; peerUrls: string[] } | undefined): void {
-  const members = JSON.stringify(list?.peerUrls.map((url) => ({ peerURLs: [url] })));
-  const print = list ? `echo '{"header":{"cluster_id":${list.clusterId}},"members":${members}}'` : 'exit 1';
-  const script = `#!/bin/sh\n[ "$2" = ${otherMembers.at(-1)?.clientUrl} ] || exit 1\n${print}\n`;
-  writeFileSync(join(folder, 'etcdctl'), script, { mode: 0o755 });
+const writeProgram = (name: string, script: string) =>
+  writeFileSync(join(folder, name), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+
+/** The output of each etcdctl command that succeeds, and the error of the others. */
+type Answers = Partial<Record<'get' | 'member list' | 'endpoint status' | 'error', string>>;
+
+/** What the two other members answer. */
+function answer(last: Answers, first: Answers = {}): void {
+  const cases = [first, last].flatMap(({ error = '', ...outputs }, index) => {
+    const url = otherMembers[index]?.clientUrl;
+    return [
+      ...Object.entries(outputs).map(([command, output]) => `*'${url} '*' ${command}'*) echo '${output}' ;;`),
+      `*'${url} '*) echo '${error}' >&2; exit 1 ;;`,
+    ];
+  });
+  writeProgram('etcdctl', `case $* in\n${cases.join('\n')}\nesac`);
 }
 
 function writeWal(walDir = join(dataDir, 'member/wal')): void {
   mkdirSync(walDir, { recursive: true });
-  writeFileSync(join(walDir, '0000000000000000-0000000000000000.wal'), WAL_START);
+  writeFileSync(join(walDir, '0000000000000000-0000000000000000.wal'), '');
 }
 
-function check(env: Record<string, string> = {}, ...args: string[]): string {
-  const { status, stderr } = spawnSync('sh', [join(folder, 'check'), ...args], {
-    env: { PATH: process.env.PATH, ...env },
+const run = (env: Record<string, string> = {}, ...args: string[]) =>
+  spawnSync('sh', [join(folder, 'check'), ...args], {
+    env: { PATH: `${folder}:${process.env.PATH}`, ...env },
     encoding: 'utf8',
   });
+
+function check(env: Record<string, string> = {}, ...args: string[]): string {
+  const { status, stderr } = run(env, ...args);
   if (status === 0) return `starts${stderr}`;
   if (WAL_MISSING.test(stderr)) return 'no log';
+  if (REVOKED.test(stderr)) return 'revoked';
   return LEFT_OUT.test(stderr) ? 'left out' : stderr;
 }
 
@@ -94,47 +102,95 @@ describe('a member without its write-ahead log', () => {
 });
 
 describe('a member with its log', () => {
-  const others = otherMembers.map(({ peerUrl }) => peerUrl);
   beforeEach(() => writeWal());
 
-  it.each([
-    ['nobody answers', undefined],
-    ['its own cluster answers', { clusterId: CLUSTER_ID, peerUrls: [member.peerUrl, ...others] }],
-    ['a member answers that has missed its joining', { clusterId: CLUSTER_ID, peerUrls: others }],
-    ['the members are restored one after another', { clusterId: '4711', peerUrls: [member.peerUrl, ...others] }],
-  ])('starts if %s', (_, list) => {
-    answer(list);
+  const list = (...members: (typeof member)[]) =>
+    members.map(({ name, peerUrl, clientUrl }) => `1, started, ${name}, ${peerUrl}, ${clientUrl}`).join('\n');
+  const record = `${profile.name} ${member.name}`;
+  const SERVES = { get: '', 'member list': list(member, ...otherMembers), 'endpoint status': '' };
+  const RESCUED = { get: `${profile.name} pi9\n${record}`, 'member list': list(...otherMembers) };
+  const CLOSES = { error: 'connection error: desc = "error reading server preface: EOF"' };
+  const WITHOUT_QUORUM = { 'endpoint status': '', error: 'context deadline exceeded' };
+
+  it.each<[string, Answers]>([
+    ['no member answers', {}],
+    ['its own cluster answers', SERVES],
+    ['another cluster with the same CA answers', { ...RESCUED, get: '' }],
+    ['another cluster has left out a member of the same name', { ...RESCUED, get: `other ${member.name}` }],
+    ['it has joined again after a rescue', { ...SERVES, get: record }],
+    ['the member list of a rescued cluster cannot be read', { get: record }],
+  ])('starts if %s', (_, answers) => {
+    answer(answers);
     expect(check()).toBe('starts');
-    expect(existsSync(join(dataDir, 'member/left-out'))).toBe(false);
-  });
-
-  /** Every other member makes etcdctl fail with this error. */
-  const failWith = (error: string) =>
-    writeFileSync(join(folder, 'etcdctl'), `#!/bin/sh\necho '${error}' >&2; exit 1\n`);
-  const CLOSED = 'connection error: desc = "error reading server preface: EOF"';
-
-  it('does not start while its certificate is refused as revoked, even once nobody answers', () => {
-    failWith(CLOSED);
-    expect(check()).toBe('left out');
-    answer(undefined);
-    expect(check()).toBe('left out');
-    answer({ clusterId: CLUSTER_ID, peerUrls: [member.peerUrl, ...others] });
-    expect(check()).toBe('starts');
-  });
-
-  it('reads the refusal from the debug log of etcdctl 3.4', () => {
-    failWith('desc = "transport is closing" {"error":"all SubConns are in TransientFailure"}');
-    expect(check()).toBe('left out');
   });
 
   it.each([
     '{"error":"all SubConns are in TransientFailure"}',
     'transport: authentication handshake failed: read: connection reset by peer',
+    'error reading server preface: read: connection reset by peer',
+    'write: broken pipe',
     'error reading server preface: remote error: tls: expired certificate',
     'transport: Error while dialing: connect: connection refused',
   ])('starts after the error "%s"', (error) => {
-    failWith(error);
+    answer({ error });
     expect(check()).toBe('starts');
+  });
+
+  it('starts if a member closes one connection while it stops', () => {
+    writeProgram('etcdctl', `case $* in *' get '*) echo '${CLOSES.error}' ;; *) echo 'while dialing' ;; esac; exit 1`);
+    expect(check()).toBe('starts');
+  });
+
+  it.each(['{"error":"all SubConns are in TransientFailure"}', 'write: broken pipe'])(
+    'does not start if openssl sees a revocation behind the error "%s"',
+    (error) => {
+      answer({ error });
+      writeProgram('openssl', 'echo closed');
+      writeProgram('timeout', 'shift; "$@"');
+      expect(check()).toBe('revoked');
+    },
+  );
+
+  it.each([
+    ['revoked', CLOSES],
+    ['left out', RESCUED],
+  ])('does not start once it is %s, also while no member answers, until one serves it', (verdict, answers) => {
+    const checkWith = (each: Answers) => {
+      answer(each);
+      return check();
+    };
+    expect([answers, {}, SERVES, {}].map(checkWith)).toEqual([verdict, verdict, 'starts', 'starts']);
+  });
+
+  it('starts if one member refuses it and another serves it', () => {
+    answer(CLOSES, SERVES);
+    expect(check()).toBe('starts');
+  });
+
+  it.each([
+    ['the one that had revoked it', CLOSES, [WITHOUT_QUORUM, {}], 'starts'],
+    ['another one', CLOSES, [{}, WITHOUT_QUORUM], 'revoked'],
+    ['the one that has left it out', RESCUED, [WITHOUT_QUORUM, {}], 'left out'],
+  ])('asks a member without a quorum that accepts it: %s', (_, refusal, [last = {}, first], verdict) => {
+    answer(refusal);
+    check();
+    answer(last, first);
+    expect(check()).toBe(verdict);
+  });
+
+  it('starts without a quorum once the file in its refusal is deleted', () => {
+    answer(CLOSES);
+    const { stderr } = run();
+    answer({});
+    rmSync(REVOKED.exec(stderr)?.groups?.record ?? expect.fail(stderr));
+    expect(check()).toBe('starts');
+  });
+
+  it('keeps a refusal that 2.0.0 has recorded for a revocation, but not one for another cluster’s ID', () => {
+    writeFileSync(join(dataDir, 'member/left-out'), `${otherMembers[0]?.clientUrl}\n`);
+    expect(check()).toBe('starts');
+    writeFileSync(join(dataDir, 'member/refused'), `${otherMembers[0]?.clientUrl}\n`);
+    expect(check()).toBe('revoked');
   });
 
   it('starts only with a revocation list that it can read', () => {
@@ -142,15 +198,5 @@ describe('a member with its log', () => {
     expect(check({ ETCD_CLIENT_CRL_FILE: list })).toContain('etcd-wizard replay');
     writeFileSync(list, 'x');
     expect(check({}, 'etcd', `--client-crl-file=${list}`)).toBe('starts');
-  });
-
-  it('does not start after a rescue without it, even once nobody answers, until it has new data', () => {
-    answer({ clusterId: '4711', peerUrls: others });
-    expect(check()).toBe('left out');
-    answer(undefined);
-    expect(check()).toBe('left out');
-    rmSync(dataDir, { recursive: true });
-    writeWal();
-    expect(check()).toBe('starts');
   });
 });

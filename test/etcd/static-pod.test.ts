@@ -124,7 +124,7 @@ function manifest({ version = '3.6.8', address = '10.0.0.6', ...changes }: Recor
 }
 
 describe('a static pod’s manifest', () => {
-  it('equals kubeadm’s, apart from the cluster’s token and state, and the compaction', () => {
+  it('equals kubeadm’s, apart from the cluster’s token and state, the compaction and the start check', () => {
     const [comment, ...lines] = manifest().split('\n');
     expect(readClusterName(`${comment}\n`)).toBe('kubeadm-etcd');
     const ours = [
@@ -137,7 +137,13 @@ describe('a static pod’s manifest', () => {
     expect(lines.indexOf('    - --initial-cluster=infra0=https://10.0.0.6:2380')).toBe(
       lines.indexOf(ours[0] ?? '') - 1,
     );
-    expect(lines.filter((line) => !ours.includes(line)).join('\n')).toBe(KUBEADM);
+    const mount =
+      '    - mountPath: /etcd-start-check\n      name: etcd-start-check\n      readOnly: true\n      subPath: .\n';
+    const volume =
+      '  - hostPath:\n      path: /var/lib/etcd/member/wal\n      type: Directory\n    name: etcd-start-check\n';
+    expect(lines.filter((line) => !ours.includes(line)).join('\n')).toBe(
+      KUBEADM.replace('  hostNetwork:', `${mount}$&`).replace('status:', `${volume}$&`),
+    );
     expect(lines).toEqual(expect.arrayContaining(ours));
   });
 

@@ -59,6 +59,23 @@ describe('a start without data is allowed', () => {
   });
 });
 
+describe('the plan says that the start check cannot ask the other members', () => {
+  const listWarned = (program: string, version: string) => {
+    const world = healthyWorld();
+    for (const facts of world.input.facts) Object.assign(facts.etcd ?? expect.fail(), { version });
+    factsOf(world, 'pi2').missingPrograms = [program];
+    return planCluster(world.input).findings.flatMap(({ id, hosts }) => (id === 'start-check-incomplete' ? hosts : []));
+  };
+
+  it.each([
+    ['etcdctl', '3.5.16', ['pi2']],
+    ['openssl', '3.4.23', ['pi2']],
+    ['openssl', '3.5.16', []],
+  ])('without %s, if etcd %s needs it', (program, version, hosts) => {
+    expect(listWarned(program, version)).toEqual(hosts);
+  });
+});
+
 describe('a replay gives the services of 1.7.0 the start check', () => {
   const readReleased = (name: string) =>
     readFileSync(new URL(`../compatibility/services-f07bf974/${name}.txt`, import.meta.url), 'utf8');

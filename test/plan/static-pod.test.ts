@@ -41,7 +41,10 @@ describe('a new cluster of static pods', () => {
     expect(paths).toEqual(expect.arrayContaining([MANIFEST, DROP_IN, '/etc/kubernetes/etcd-wizard/kubelet.yaml']));
     expect(paths?.filter((path) => path.startsWith('/etc/etcd') || path.endsWith('.service'))).toEqual([]);
     const start = plan(world).actions.find(({ id }) => id === 'start:pi1');
-    expect(start?.commands).toEqual([`mv ${WAITING} ${MANIFEST}`]);
+    expect(start?.commands).toEqual([
+      'install -d -m 700 -o etcd -g etcd /var/lib/etcd/member /var/lib/etcd/member/wal',
+      `mv ${WAITING} ${MANIFEST}`,
+    ]);
     expect(filesOn(world, 'pi1')?.commands).toContain('systemctl restart kubelet.service');
   });
 

@@ -3,8 +3,13 @@
 import type { LogLine } from '../evidence.ts';
 
 export const WAL_MISSING = /Start check: \S+ does not start: its write-ahead log is missing/;
-export const LEFT_OUT =
-  /Start check: \S+ does not start: the cluster at \S+ (?:was restored or rescued without it|rejects its certificate)/;
+
+const matchRefusal = (reason: string): RegExp =>
+  new RegExp(
+    String.raw`Start check: \S+ does not start: the cluster at \S+ ${reason}(?: \(recorded in (?<record>/.{1,300}?/member/(?:refused|left-out))\))?`,
+  );
+export const LEFT_OUT = matchRefusal('was restored or rescued without it');
+export const REVOKED = matchRefusal('rejects its certificate');
 
 /** systemd reports such a refusal as a failed ExecStartPre= command, which is no fault of the unit. */
 export const isStartRefusal = ({ raw }: LogLine): boolean => /Start check: \S+ does not start: /.test(raw);

@@ -20,6 +20,7 @@ import { requireMemberAccess } from '../../state/member-access.ts';
 import type { ConvergeOptions } from '../options.ts';
 import { findDropInRun } from '../revision-drop.ts';
 import { verifyBoot } from './boot.ts';
+import { storeLeftOut } from './left-out.ts';
 import { storeRevocations, verifyRevocation } from './revocation.ts';
 import { verifyPhase } from './rotation.ts';
 import { adviseOnSpace } from './space.ts';
@@ -91,6 +92,7 @@ export async function verifyRun(
   );
   const drop = await findDropInRun(options, transports, readRevision(proof.health.members.map(({ sample }) => sample)));
   await storeRevocations(options, { members, credentials, transports }, readOnly);
+  await storeLeftOut(options, { members, credentials, transports });
   // The start at boot needs no check after an empty plan, which has just checked it, or after a renewal, which changes
   // only certificates. Embedded members have no service manager.
   if (!readOnly && !isRenewal(options.operation) && options.embedded === undefined) {

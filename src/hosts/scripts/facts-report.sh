@@ -250,6 +250,8 @@ answers=$(
 [ -z "$etcd" ] || say etcd "$etcd"
 [ -z "$etcdctl" ] || say etcdctl "$etcdctl"
 ! locate etcdutl >/dev/null || say etcdutl there
+[ -x "${etcd%/*}/etcdctl" ] || has etcdctl || say lacks etcdctl
+has openssl || say lacks openssl
 kubelet=$(locate kubelet) && say kubelet "$kubelet"
 printf '%s\n' "$answers"
 say end ''

@@ -58,6 +58,7 @@ import { checkPeerSources } from './peer-source.ts';
 import { checkRelease, checkReleaseTable } from './release.ts';
 import { checkRoutes } from './routes.ts';
 import { checkFlags, checkInstallation, checkVersions } from './software.ts';
+import { checkStartCheck } from './start-check.ts';
 import { checkUpgrades } from './upgrades.ts';
 
 /**
@@ -149,6 +150,7 @@ const CHECKS: readonly Check[] = [
   checkMemberCount,
   checkRotation,
   unlessEmbedded(checkBoot),
+  unlessEmbedded(checkStartCheck),
   unlessEmbedded(checkJobs),
   checkSigning,
   checkSharedAuthority,

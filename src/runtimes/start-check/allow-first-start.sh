@@ -1,4 +1,4 @@
-## Creates the folders in the arguments for the user etcd. They let start-check.sh pass a member without a write-ahead log.
+## Creates the folders in the arguments for the user etcd. They let a member without a write-ahead log pass its start check.
 fail() { printf '%s\n' "$1" >&2; exit 70; }
 . ../../hosts/scripts/enter.sh
 allow_first_start() {

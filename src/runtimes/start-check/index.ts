@@ -10,6 +10,12 @@ import type { MemberConfiguration, RenderedFile, RuntimeHost } from '../types.ts
 export const START_CHECK_FILE = '/etc/etcd-wizard/start-check.sh';
 
 /**
+ * The etcd key in which a restore names the members that it left out, as lines of "CLUSTER MEMBER". Another cluster with
+ * the same CA may answer at a member's address, so only this record shows that the answering one is their successor.
+ */
+export const LEFT_OUT_KEY = 'etcd-wizard/left-out';
+
+/**
  * @param script `start-check.sh`, or a script that includes it
  * @param moreVariables those that the including script needs
  */
@@ -31,6 +37,7 @@ export function renderStartCheck(
     cert: layout.certificates.client.cert,
     key: layout.certificates.client.key,
     etcdctl: posix.join(posix.dirname(binary), 'etcdctl'),
+    left_out_key: LEFT_OUT_KEY,
     ...moreVariables,
   };
   const assignments = Object.entries(variables).map(([name, value]) => `${name}=${quote(value)}\n`);

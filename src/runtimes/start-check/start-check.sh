@@ -1,6 +1,6 @@
 ## Guard: a member starts only as itself. Its service runs this as the user etcd before every start, also at a boot and
-## after a crash. index.ts puts these variables above it: cluster, member, address, data, peer_address, others, ca, cert, key
-## and etcdctl. The arguments, if there are any, are etcd's command.
+## after a crash. index.ts puts these variables above it: cluster, member, address, data, peer_address, others, ca, cert, key,
+## etcdctl and left_out_key. The arguments, if there are any, are etcd's command.
 ## The doctor recognizes the refusals by their words: see doctor/checks/start-refused.ts.
 refuse() { printf 'Start check: %s does not start: %s\n' "$member" "$1" >&2; exit 1; }
 
@@ -18,7 +18,6 @@ done
 data=${configured:-$data}
 wal=${wal:-$data/member/wal}
 wal=${wal%/}
-left_out=$data/member/left-out
 refused=$data/member/refused
 
 # etcd reports any other error better, such as a folder that it may not read.
@@ -30,41 +29,63 @@ is_wal_missing() {
   fi
 }
 
-# A log file's second record starts at byte 24. Its tenth varint is the cluster ID.
-read_cluster_id() {
-  set -- "$wal"/*.wal
-  finished=0 value=0 bits=0
-  for byte in $(od -An -v -tu1 -j24 -N48 "$1" 2>/dev/null); do
-    value=$((value | (byte & 127) << bits)) bits=$((bits + 7))
-    [ "$byte" -lt 128 ] || continue
-    [ "$finished" != 8 ] || [ "$value" = 16 ] || return
-    [ "$finished" != 9 ] || { printf '%08x%08x' $((value >> 32 & 0xffffffff)) $((value & 0xffffffff)); return; }
-    finished=$((finished + 1)) value=0 bits=0
-  done
-}
+ask() { env -i "$etcdctl" --endpoints "$url" --cacert "$ca" --cert "$cert" --key "$key" --dial-timeout 3s --command-timeout "$@" 2>&1; }
 
-list_members() { env -i "$etcdctl" --endpoints "$@" --cacert "$ca" --cert "$cert" --key "$key" --dial-timeout 3s member list -w json 2>&1; }
-
-# Prints how a member answers, and nothing if it is silent:
-# - "later": A restore gives the cluster another ID. It is the later one if it does not list this member: members that are
-#   restored one after another still list each other, and a member that only lags behind has the same ID.
-# - "closed": It ends the connection after the handshake, without an alert. That is how etcd refuses a revoked certificate.
-# - "open": any other answer.
-ask_member() {
-  if ! answer=$(list_members "$1" --command-timeout 3s); then
-    # Debian's etcdctl 3.4 gives the reason only in its debug log.
-    case $answer in *'TransientFailure"'*) answer=$(list_members "$1" --command-timeout 1s --debug) ;; esac
+# etcd refuses a revoked certificate by closing the connection after the handshake, and any other with an alert. A reset
+# may hide that alert, so it shows nothing. One close may be a member that is just stopping.
+is_revoked() {
+  closes=0
+  for _ in 1 2 3 4 5 6 7 8 9 10; do
     case $answer in
-      *'handshake failed'* | *'tls: '* | *'while dialing'*) ;;
-      *'server preface'* | *'connection closed'* | *'reset by peer'* | *'broken pipe'* | *'transport is closing'*'TransientFailure"'*) printf 'closed %s\n' "$1" ;;
+      *'handshake failed'* | *'tls: '* | *'while dialing'*) return 1 ;;
+      *'server preface: EOF'*) closes=$((closes + 1)) ;;
+      *'reset by peer'* | *'broken pipe'*) ! is_closed_for_openssl || closes=$((closes + 1)) ;;
+      # Before 3.5.10, etcdctl does not say how a connection has ended.
+      *'TransientFailure"'* | *'connection closed'*) is_closed_for_openssl && is_closed_for_openssl; return ;;
+      *) return 1 ;;
     esac
-    return
-  fi
-  id=$(printf '%s\n' "$answer" | sed -n 's/.*"cluster_id":\([1-9][0-9]*\).*/\1/p')
-  case $answer in *"://$peer_address\""*) id= ;; esac
-  if [ -n "$id" ] && [ "$(printf '%016x' "$id")" != "$own_id" ]; then printf 'later %s\n' "$1"; else printf 'open %s\n' "$1"; fi
+    [ "$closes" -lt 2 ] || return 0
+    answer=$(ask 2s endpoint status)
+  done
+  return 1
 }
-find_answer() { printf '%s\n' "$answers" | sed -n "s/^$1 //p" | head -n 1; }
+is_closed_for_openssl() {
+  timeout 3 openssl s_client -connect "${url#https://}" -CAfile "$ca" -partial_chain -verify_return_error \
+    -cert "$cert" -cert_chain "$cert" -key "$key" -ign_eof </dev/null 2>/dev/null | grep -qx closed
+}
+
+# Prints how the member at `url` answers, and nothing if that shows nothing:
+# - "left-out": It has a quorum, a restore has recorded in it that this member was left out, and it has not joined since.
+# - "serves": It has a quorum, and no such record.
+# - "revoked": It refuses this host's certificate as revoked.
+ask_member() {
+  if ! answer=$(ask 3s get "$left_out_key" --print-value-only); then
+    case $answer in
+      *'etcdserver: permission denied'* | *'etcdserver: user name'*) printf 'serves %s\n' "$url" ;;
+      *) ! is_revoked || printf 'revoked %s\n' "$url" ;;
+    esac
+  elif ! printf '%s\n' "$answer" | grep -qxF "$cluster $member"; then
+    printf 'serves %s\n' "$url"
+  elif answer=$(ask 3s member list); then
+    case $answer in *"://$peer_address,"*) printf 'serves %s\n' "$url" ;; *) printf 'left-out %s\n' "$url" ;; esac
+  fi
+}
+find_answer() { printf '%s\n' "$answers" | grep -m 1 "^$1 "; }
+
+# A refusal is kept, or this member would start as soon as the others are silent.
+update_refusal() {
+  etcdctl=$(command -v "$etcdctl" || command -v etcdctl)
+  answers=$(for url in $others; do ask_member & done)
+  # A member that cannot read its revocation list refuses everyone, so one that serves counts more.
+  answer=$(find_answer left-out || find_answer serves || find_answer revoked)
+  case $answer in
+    serves*) rm -f -- "$refused" ;;
+    ?*) printf '%s\n' "$answer" >"$refused" && { sync -- "$refused" "${refused%/*}" 2>/dev/null || sync; } ;;
+    # The member that refused may accept the certificate again, but lack a quorum without this one.
+    *) ! read_refusal || [ "$reason" = left-out ] || ! ask 3s endpoint status >/dev/null || rm -f -- "$refused" ;;
+  esac
+}
+read_refusal() { refusal=$(cat -- "$refused" 2>/dev/null) && reason=${refusal% *} url=${refusal#* } && [ -n "$url" ]; }
 
 . ../../hosts/scripts/is-busy.sh
 
@@ -78,23 +99,10 @@ if is_wal_missing; then
     refuse "its write-ahead log is missing from $wal. Started empty, it could lose writes of the cluster. On the computer that manages the cluster, run: etcd-wizard plan $cluster"
 else
   rmdir -- "$wal.tmp" 2>/dev/null
-  successor=$(cat -- "$left_out" 2>/dev/null)
   # A run of etcd-wizard has asked the members itself, and must not wait for those that it has stopped.
-  if is_busy; then
-    rm -f -- "$refused"
-  elif [ -z "$successor" ] && own_id=$(read_cluster_id) && [ -n "$own_id" ]; then
-    etcdctl=$(command -v "$etcdctl" || command -v etcdctl)
-    answers=$(for url in $others; do ask_member "$url" & done)
-    successor=$(find_answer later) refuser=$(find_answer closed)
-    # The answers are kept, or this member would start as soon as that one is silent.
-    [ -z "$successor" ] || printf '%s\n' "$successor" >"$left_out"
-    [ -z "$refuser" ] || printf '%s\n' "$refuser" >"$refused"
-    # A member that cannot read its revocation list refuses everyone, so another member's answer counts more.
-    [ -z "$(find_answer open)" ] || rm -f -- "$refused"
+  if is_busy; then rm -f -- "$refused"; else update_refusal; fi
+  if read_refusal; then
+    if [ "$reason" = left-out ]; then reason='was restored or rescued without it'; else reason='rejects its certificate'; fi
+    refuse "the cluster at $url $reason (recorded in $refused). If it is still a member, delete that file to ask again. If it was removed or left out, run this on the computer that manages the cluster to join again: etcd-wizard member add $cluster $member=$address"
   fi
-  [ -z "$successor" ] ||
-    refuse "the cluster at $successor was restored or rescued without it (recorded in $left_out). To join again, run this on the computer that manages the cluster: etcd-wizard member add $cluster $member=$address"
-  refuser=$(cat -- "$refused" 2>/dev/null)
-  [ -z "$refuser" ] ||
-    refuse "the cluster at $refuser rejects its certificate (recorded in $refused). If it was removed or left out, run this on the computer that manages the cluster to join again: etcd-wizard member add $cluster $member=$address"
 fi

@@ -22,7 +22,7 @@ import {
   renderKubeletDropIn,
 } from './kubelet.ts';
 import { buildStaticPodLayout, MANIFESTS } from './layout.ts';
-import { getEtcdImage, readStaticPod, renderStaticPod } from './manifest.ts';
+import { getEtcdImage, listFirstStartFolders, readStaticPod, renderStaticPod } from './manifest.ts';
 import { createKubeletManager } from './service.ts';
 import { withDisks } from './with-disks.ts';
 
@@ -49,8 +49,7 @@ export const STATIC_POD: HostRuntime = {
   readAwaitedDisks: (texts) => texts.flatMap(({ text }) => readDisks(text)),
   buildLayout: buildStaticPodLayout,
   getServiceManager: createKubeletManager,
-  // etcd's image has no shell for a start check.
-  listFirstStartFolders: () => [],
+  listFirstStartFolders,
 
   renderFiles(member, host) {
     const { layout, image = getEtcdImage(member.version) } = host;

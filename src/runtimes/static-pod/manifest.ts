@@ -18,6 +18,15 @@ import { listWritablePaths } from '../layout.ts';
 /** Kubernetes' own build of etcd, kubeadm's default. */
 export const getEtcdImage = (version: string): string => `registry.k8s.io/etcd:${version}-0`;
 
+const getWalFolder = ({ dataDir, walDir }: Pick<Layout, 'dataDir' | 'walDir'>): string =>
+  walDir ?? `${dataDir}/member/wal`;
+
+/** The folders to create, parents first, so that the kubelet starts a member without data. etcd replaces the empty last one. */
+export const listFirstStartFolders = (layout: Pick<Layout, 'dataDir' | 'walDir'>): string[] => [
+  ...(layout.walDir === undefined ? [`${layout.dataDir}/member`] : []),
+  getWalFolder(layout),
+];
+
 export interface StaticPod {
   cluster: string;
   settings: readonly Setting[];
@@ -82,6 +91,9 @@ export function renderStaticPod({
               name: `etcd-disk-${index}`,
               readOnly: true,
             })),
+            // With a subPath, the kubelet also looks for the folder when it restarts the container. The container
+            // runtime would create it.
+            { mountPath: '/etcd-start-check', name: 'etcd-start-check', readOnly: true, subPath: '.' },
           ],
         },
       ],
@@ -101,6 +113,8 @@ export function renderStaticPod({
           hostPath: { path: getDiskFile(disk), type: 'File' },
           name: `etcd-disk-${index}`,
         })),
+        // Guard: a member does not start without its write-ahead log. etcd's image has no shell for start-check.sh.
+        { hostPath: { path: getWalFolder(layout), type: 'Directory' }, name: 'etcd-start-check' },
       ],
     },
     status: {},

@@ -8,6 +8,7 @@ import { quoteAll } from '../../base/quote.ts';
 import type { Layout } from '../layout.ts';
 import type { ServiceManager } from '../types.ts';
 import LOGS from './logs.sh';
+import { listFirstStartFolders } from './manifest.ts';
 import SHOW from './show.sh';
 import START from './start.sh';
 import STOP from './stop.sh';
@@ -17,16 +18,17 @@ export function createKubeletManager({
   confFile,
   stagedConfFile,
   dataDir,
-}: Pick<Layout, 'confFile' | 'stagedConfFile' | 'dataDir'>): ServiceManager {
+  walDir,
+}: Pick<Layout, 'confFile' | 'stagedConfFile' | 'dataDir' | 'walDir'>): ServiceManager {
   if (stagedConfFile === undefined) throw new RangeError('this layout has no static pod');
   const commonArgs = [confFile, stagedConfFile, dataDir];
   const label = t`inspect the kubelet`;
   const graceMs = 10_000;
   return {
     name: 'kubelet',
-    start: (verb, seconds) => ({
+    start: (verb, seconds, isFirstStart) => ({
       script: START,
-      args: [...commonArgs, seconds, verb],
+      args: [...commonArgs, seconds, verb, ...(isFirstStart ? listFirstStartFolders({ dataDir, walDir }) : [])],
       label: t`install the manifest`,
       graceMs,
     }),

@@ -1,11 +1,13 @@
 ## Starts a static pod member: moves its manifest into the kubelet's folder, and waits until the same etcd process is
 ## seen twice in a row. With wrong settings, etcd exits within a second. The caller verifies that it joins its cluster.
-## $5 is `start` or `restart`; common.sh describes the other arguments and the exit codes.
+## $5 is `start` or `restart`, and the folders for a first start follow. common.sh describes the other arguments and the exit codes.
 ## From common.sh: $manifest, its $folder, and $waiting, where the manifest is kept while the member is stopped. `out`
 ## stops the member, `member` prints its process ID, and `late` is true once the timeout has passed.
 ## From offline-kubelet.sh: `take_offline` restarts the kubelet without its API server, and `bring_online` undoes that.
 . ./common.sh
 . ./offline-kubelet.sh
+. ../start-check/allow-first-start.sh
+(shift 5; allow_first_start "$@") || exit
 
 ## A change to the kubelet's unit, such as a new drop-in (kubelet.ts), takes effect only when the kubelet restarts.
 if [ "$(systemctl show -p NeedDaemonReload -- kubelet.service)" != NeedDaemonReload=no ]; then
