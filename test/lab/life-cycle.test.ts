@@ -3,16 +3,17 @@
  * ETCD_WIZARD_TEST_STEPS=12 draws that many steps from a new seed and prints it; ETCD_WIZARD_TEST_SEED repeats a seed.
  * A seed repeats the operations and the faults, but not the exact timing of a fault.
  *
- * The invariants: no acknowledged write is missing, `plan` has nothing to do, `health` passes, `doctor` finds nothing, and every
- * member rejects revoked clients. After a fault, the test continues with the command that the wizard prints.
+ * The invariants: no acknowledged write is missing, `plan` has nothing to do, `health` passes, `doctor` finds nothing, every
+ * member rejects revoked clients, no member starts empty under an ID that has voted, and all members come back when they are
+ * restarted at once. After a fault, the test continues with the command that the wizard prints.
  */
 
 import { afterAll, expect, it } from 'vitest';
 import { chooseSeed, createRandom } from '../doctor/measures/random.ts';
 import { Cluster } from './life-cycle/cluster.ts';
 import { EVENTS } from './life-cycle/events.ts';
-import { type Fault, runWithFault } from './life-cycle/faults.ts';
-import { expectInvariants } from './life-cycle/invariants.ts';
+import { type Fault, runWithFault, runWithOutage } from './life-cycle/faults.ts';
+import { expectInvariants, expectRestartAtOnce } from './life-cycle/invariants.ts';
 import { setUpOldComputer } from './life-cycle/old-computer.ts';
 import { exportPack, FEATURES, STEPS, type StepContext } from './life-cycle/steps.ts';
 
@@ -42,6 +43,16 @@ function drawFault(): Fault | undefined {
   return kind === 'none' ? undefined : { after, ...(kind === 'power' && { host }) };
 }
 
+// With draws of its own, like the old computer below.
+const outageRandom = createRandom(seed + 2);
+
+/** In a random run, half of the commands that add or remove members lose all etcds after their plan. */
+function runCommand(args: readonly string[], fault: Fault | undefined): Promise<string> {
+  const changesMembers = args[0] === 'member' && args[1] !== 'update';
+  const hasOutage = asked > 0 && changesMembers && outageRandom.below(2) === 0;
+  return hasOutage ? runWithOutage(cluster, args) : runWithFault(cluster, args, fault);
+}
+
 it(
   `keeps its data and its promises through ${steps.join(', ')} (seed ${seed}, ${ca} CA)`,
   async () => {
@@ -52,7 +63,7 @@ it(
     const createContext = (draw: () => Fault | undefined): StepContext => ({
       cluster,
       random,
-      change: async (...args) => void log(`${args.join(' ')}: ${await runWithFault(cluster, args, draw())}`),
+      change: async (...args) => void log(`${args.join(' ')}: ${await runCommand(args, draw())}`),
     });
     await cluster.run('replay', 'homelab', '--yes');
     await exportPack(cluster);
@@ -76,6 +87,7 @@ it(
       if (oldRandom.below(3) > 0) log(await runOldComputer());
       // As a user does whom the wizard tells so. A later fire fails if it did not.
       if ((await expectInvariants(cluster)).isPackOutdated) await exportPack(cluster);
+      if (asked > 0 || index === steps.length - 1) await expectRestartAtOnce(cluster);
     }
     expect(cluster.acknowledged.length).toBeGreaterThan(steps.length);
     log(`passed, with ${cluster.acknowledged.length} acknowledged writes`);

@@ -7,7 +7,7 @@ import { expect } from 'vitest';
 import { parse, stringify } from 'yaml';
 import type { ProfileFile } from '../../../src/profile/schema.ts';
 import { DEFAULT_ETCD, etcdBinaries } from '../../setup/etcd.ts';
-import { type Result, type Running, start } from '../../setup/process.ts';
+import { type Result, type Running, start, waitFor } from '../../setup/process.ts';
 import { release } from '../../setup/release.ts';
 import { findRestic } from '../../setup/restic.ts';
 import { type CaChoice, OwnersCa } from '../choices/owners-ca.ts';
@@ -15,6 +15,7 @@ import type { Host } from '../host.ts';
 import { extraRepository, USERS } from '../image.ts';
 import { Lab } from '../lab.ts';
 import { serveReleases } from '../mirror.ts';
+import { Votes } from './votes.ts';
 
 export const STATE = '.local/state/etcd-wizard/homelab';
 const PROFILE = '.config/etcd-wizard/profiles/homelab.yaml';
@@ -37,6 +38,7 @@ export class Cluster {
   /** Files with revoked certificates and their keys. */
   revoked: string[] = [];
   readonly acknowledged: string[] = [];
+  readonly votes = new Votes();
   /** How the cluster was first set up. */
   install: Install = 'archive';
   /** The one host whose package gets upgraded. With more, the others could not join again. */
@@ -118,6 +120,7 @@ export class Cluster {
   }
 
   async reflash(host: Host): Promise<void> {
+    await this.votes.read(host);
     await host.reflash();
     await addRepositories(host);
   }
@@ -130,6 +133,10 @@ export class Cluster {
     const endpoints = hosts.map(({ address }) => `https://${address}:2379`).join(',');
     const flags = [`--endpoints=${endpoints}`, `--cacert=${STATE}/ca.pem`, `--cert=${pair}`, `--key=${pair}`];
     return this.lab.controller.exec(this.#etcdctl, [...flags, '--command-timeout=3s', ...args], { input });
+  }
+
+  async waitForMembers(): Promise<void> {
+    await waitFor('all members serve', async () => (await this.etcdctl(['endpoint', 'health'])).code === 0, 90_000);
   }
 
   startWriting(): void {

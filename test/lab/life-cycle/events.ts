@@ -1,9 +1,7 @@
 /** Outside events between operations, each with what its owner does about it. */
 import { expect } from 'vitest';
-import { waitFor } from '../../setup/process.ts';
 import type { Host } from '../host.ts';
 import { changeLease, formatMove, listPrinted, loseData, plugCable, upgradePackage } from '../outside-events.ts';
-import type { Cluster } from './cluster.ts';
 import type { Step, StepContext } from './steps.ts';
 
 /** One member, some or all. */
@@ -18,9 +16,6 @@ async function followPlan({ cluster, change }: StepContext): Promise<void> {
   await change(...(command ?? []));
 }
 
-const waitForMembers = (cluster: Cluster) =>
-  waitFor('all members serve', async () => (await cluster.etcdctl(['endpoint', 'health'])).code === 0, 90_000);
-
 export const EVENTS: Record<string, Step> = {
   async dhcp(context) {
     const hosts = drawHosts(context);
@@ -34,13 +29,13 @@ export const EVENTS: Record<string, Step> = {
   async package({ cluster, random }) {
     cluster.upgraded ??= random.pick(cluster.members);
     await upgradePackage(cluster.upgraded);
-    await waitForMembers(cluster);
+    await cluster.waitForMembers();
   },
   async reboot(context) {
     const hosts = drawHosts(context);
     await Promise.all(hosts.map((host) => host.shutdown()));
     await Promise.all(hosts.map((host) => host.boot()));
-    await waitForMembers(context.cluster);
+    await context.cluster.waitForMembers();
   },
   async 'lost data'(context) {
     await loseData(context.random.pick(context.cluster.members));

@@ -1,10 +1,11 @@
 /** Runs a command with a fault in the middle, then finishes the job with the command that the wizard prints. */
 import { expect } from 'vitest';
 import type { ClusterHealth } from '../../../src/health/types.ts';
-import { type Result, sleep } from '../../setup/process.ts';
+import { type Result, sleep, waitFor } from '../../setup/process.ts';
 import type { Host } from '../host.ts';
 import { errorOf } from '../interruption.ts';
 import type { Cluster } from './cluster.ts';
+import { expectNoEmptyVoter } from './invariants.ts';
 
 export interface Fault {
   /** The host that loses power; without one the command is killed. */
@@ -44,6 +45,39 @@ export async function runWithFault(cluster: Cluster, args: readonly string[], fa
   if (command === undefined) return `${what}, too late`;
   await cluster.run(...command.split(' ').slice(1), '--yes');
   return `${what}, finished by ${command}`;
+}
+
+/** Longer than a run reuses its first plan, as when a person reads it. */
+const READING_MS = 11_000;
+
+/**
+ * All etcds die between the plan and the lock, and come back once the command has planned again or ended. The user repeats
+ * a command that has failed.
+ * @returns what happened, for the log
+ */
+export async function runWithOutage(cluster: Cluster, args: readonly string[]): Promise<string> {
+  const states = await Promise.all(cluster.lab.hosts.map((host) => host.exec('systemctl is-active etcd')));
+  const hosts = cluster.lab.hosts.filter((_, index) => states[index]?.code === 0);
+  const running = cluster.lab.controller.start([...args, '--yes', '--json'], { env: cluster.env });
+  const waitForPlans = (count: number) => {
+    const { promise, resolve } = Promise.withResolvers();
+    running.child.stdout?.on('data', () => running.output().split('{"type":"plan"').length > count && resolve(count));
+    return Promise.race([promise, running.done]);
+  };
+  await waitForPlans(1);
+  running.child.kill('SIGSTOP');
+  const kill = 'systemctl kill -s KILL etcd; systemctl stop etcd';
+  await Promise.all([sleep(READING_MS), ...hosts.map((host) => host.sh(kill))]);
+  running.child.kill('SIGCONT');
+  await waitForPlans(2);
+  await Promise.all(hosts.map((host) => host.sh('systemctl start --no-block etcd')));
+  const { code } = await running.done;
+  await expectNoEmptyVoter(cluster);
+  if (code === 0) return 'all etcds died after the plan';
+  const isServing = async () => (await cluster.etcdctl(['endpoint', 'health'], { hosts })).code === 0;
+  await waitFor('the members serve again', isServing, 90_000);
+  await cluster.run(...args, '--yes');
+  return `all etcds died after the plan, exit ${code}, finished by the same command`;
 }
 
 /** `health`, `plan` and `certs list` must agree on it. @returns undefined if the run got to its end */

@@ -17,14 +17,11 @@ export async function expectInvariants(cluster: Cluster): Promise<{ isPackOutdat
   expect(listNames(health.members)).toEqual(listNames(members));
   if (version) expect(health.members.map(({ sample }) => sample.version)).toEqual(members.map(() => version));
 
-  const acknowledged = [...cluster.acknowledged];
-  const read = await cluster.etcdctl(['get', 'written/', '--prefix', '--keys-only']);
-  expect(read, read.stderr).toMatchObject({ code: 0 });
-  const stored = new Set(read.stdout.split('\n'));
-  expect(
-    acknowledged.filter((key) => !stored.has(key)),
-    'lost writes',
-  ).toEqual([]);
+  await expectWrites(cluster);
+  await expectNoEmptyVoter(
+    cluster,
+    health.members.map(({ sample }) => sample.memberId ?? ''),
+  );
 
   const listAccepting = async (pair: string, key: string) => {
     const results = members.map((host) => cluster.etcdctl(['get', key], { pair, hosts: [host] }));
@@ -44,6 +41,31 @@ export async function expectInvariants(cluster: Cluster): Promise<{ isPackOutdat
 
   for (const host of members) expect(await readFeatures(host), host.name).toEqual({ ...features, users: undefined });
   return { isPackOutdated: health.remarks.some((remark) => remark.includes('is out of date')) };
+}
+
+export async function expectNoEmptyVoter({ lab, votes }: Cluster, voterIds?: readonly string[]): Promise<void> {
+  await Promise.all(lab.hosts.map((host) => votes.read(host)));
+  votes.expectNoEmptyVoter(voterIds);
+}
+
+/** All members are down before the first one starts, so each has to come back without the help of a running cluster. */
+export async function expectRestartAtOnce(cluster: Cluster): Promise<void> {
+  await Promise.all(cluster.members.map((host) => host.sh('systemctl stop etcd')));
+  await Promise.all(cluster.members.map((host) => host.sh('systemctl start --no-block etcd')));
+  await cluster.waitForMembers();
+  await expectWrites(cluster);
+  await expectNoEmptyVoter(cluster);
+}
+
+async function expectWrites(cluster: Cluster): Promise<void> {
+  const acknowledged = [...cluster.acknowledged];
+  const read = await cluster.etcdctl(['get', 'written/', '--prefix', '--keys-only']);
+  expect(read, read.stderr).toMatchObject({ code: 0 });
+  const stored = new Set(read.stdout.split('\n'));
+  expect(
+    acknowledged.filter((key) => !stored.has(key)),
+    'lost writes',
+  ).toEqual([]);
 }
 
 async function readFeatures(host: Host) {

@@ -89,7 +89,7 @@ export const STEPS: Record<string, Step> = {
     const { spare, members } = cluster;
     const host = random.pick(members);
     const others = members.filter((each) => each !== host);
-    const kind = spare ? random.pick(['add', 'move', 'reflash']) : 'remove';
+    const kind = spare ? random.pick(['add', 'move', 'reflash', 'in place']) : 'remove';
     if (spare === undefined) {
       cluster.members = others;
       await change('member', 'remove', 'homelab', host.name);
@@ -110,7 +110,7 @@ export const STEPS: Record<string, Step> = {
       );
       cluster.members = [...others, spare];
     } else {
-      await cluster.reflash(host);
+      if (kind === 'reflash') await cluster.reflash(host);
       await change('member', 'replace', 'homelab', host.name);
     }
   },
