@@ -6,9 +6,9 @@ import { findListed, type Member } from '../etcd/members.ts';
 import { isRestore } from './allowed.ts';
 import type { PlanInput } from './input.ts';
 
-/** True for a host that joins the cluster in this run, and is not in the member list yet. */
+/** True for a host that joins the cluster in this run, and that the member list lacks. Without a list, it may still vote. */
 export const isNewcomer = ({ allowed, observed }: Pick<PlanInput, 'allowed' | 'observed'>, member: Member): boolean =>
-  allowed.joining?.includes(member.name) === true && findListed(observed?.members ?? [], member) === undefined;
+  allowed.joining?.includes(member.name) === true && observed !== undefined && !findListed(observed.members, member);
 
 /**
  * Whether a restore still has to replace the host's data. A restore writes its new cluster token into the configuration

@@ -27,9 +27,9 @@ export const isBorrowed = ({ facts }: HostView, address: string): boolean =>
 export const hasAddress = (view: HostView, address: string): boolean =>
   !isBorrowed(view, address) && view.facts.addresses.some((each) => normalizeIp(each.address) === address);
 
-/** The host's entry in the cluster's member list, if its member has data. */
+/** The host's entry in the cluster's member list, if its member has data and the list is known. */
 export const findEntry = ({ input }: ClusterView, { member, hasStarted }: HostView): EtcdMember | undefined =>
-  hasStarted ? findListed(input.observed?.members ?? [], member) : undefined;
+  hasStarted && input.observed ? findListed(input.observed.members, member) : undefined;
 
 export const hasOldPeerUrl = ({ peerUrls }: EtcdMember, { member }: HostView): boolean =>
   !peerUrls.map(normalizeUrl).includes(normalizeUrl(member.peerUrl));

@@ -14,7 +14,8 @@ import { LAST_ROUND } from '../../plan/host-jobs.ts';
 import { renderMemberFiles } from '../../plan/member-files.ts';
 import { getRound, isStart, toRound } from '../../plan/rounds.ts';
 import type { Action, FileChange } from '../../plan/types.ts';
-import { type ClusterView, type HostView, isRunning } from '../../plan/view.ts';
+import { type HostView, isRunning } from '../../plan/view.ts';
+import type { ServingCluster } from './serving-cluster.ts';
 
 /**
  * Moves the plan's actions into rounds, which run in ascending order (plan/rounds.ts). Round 1 is the default.
@@ -22,7 +23,7 @@ import { type ClusterView, type HostView, isRunning } from '../../plan/view.ts';
  * because the cluster may have no member to spare until then. So round 3 has the last promotion, the updates of the
  * new members' configurations, and the postponed restarts.
  */
-export function arrangeJoins(cluster: ClusterView, joining: readonly HostView[], actions: Action[]): Action[] {
+export function arrangeJoins(cluster: ServingCluster, joining: readonly HostView[], actions: Action[]): Action[] {
   // A host that already votes and runs has finished joining in an earlier run.
   const newcomers = joining.filter((view) => !hasVote(cluster, view) || !isRunning(view));
   const firstStarts = actions.filter((action) => isStart(action) && newcomers.some(({ name }) => name === action.host));
@@ -53,14 +54,14 @@ export function arrangeJoins(cluster: ClusterView, joining: readonly HostView[],
   ];
 }
 
-function hasVote({ input }: ClusterView, { member }: HostView): boolean {
-  const listed = findListed(input.observed?.members ?? [], member);
+function hasVote({ input }: ServingCluster, { member }: HostView): boolean {
+  const listed = findListed(input.observed.members, member);
   // etcd lists a member without a name until its first start.
   return listed !== undefined && !listed.isLearner && listed.name !== '';
 }
 
-function planLearnerAddition({ input }: ClusterView, { name, member }: HostView): Action[] {
-  if (findListed(input.observed?.members ?? [], member)) return [];
+function planLearnerAddition({ input }: ServingCluster, { name, member }: HostView): Action[] {
+  if (findListed(input.observed.members, member)) return [];
   return planAction('member-add', name, {
     title: t`add it to the cluster as a learner at ${member.peerUrl}`,
     why: t`A learner receives all data but cannot vote yet.`,
@@ -69,7 +70,7 @@ function planLearnerAddition({ input }: ClusterView, { name, member }: HostView)
   });
 }
 
-function planPromotion(cluster: ClusterView, view: HostView): Action[] {
+function planPromotion(cluster: ServingCluster, view: HostView): Action[] {
   if (hasVote(cluster, view)) return [];
   return planAction('member-promote', view.name, {
     title: t`promote it to a voting member`,
@@ -80,7 +81,7 @@ function planPromotion(cluster: ClusterView, view: HostView): Action[] {
 }
 
 /** Adds the hosts that joined later to a member's configuration. A static pod keeps its list, since a change would restart it. */
-function planFinalMemberList(cluster: ClusterView, view: HostView): Action[] {
+function planFinalMemberList(cluster: ServingCluster, view: HostView): Action[] {
   if (view.runtime.usesKubelet) return [];
   const { input } = cluster;
   const clusterAfterJoins = { ...cluster, input: { ...input, allowed: { ...input.allowed, joining: undefined } } };

@@ -20,6 +20,7 @@ import { planJobRemovals } from '../../plan/host-jobs.ts';
 import type { OperationPlan } from '../../plan/operation.ts';
 import { planGuardRemoval } from '../../plan/package-guard.ts';
 import { listAdopted, noteKept, stopForAdopted } from '../../plan/preflight/adopted.ts';
+import { NO_MEMBER_LIST } from '../../plan/preflight/identity.ts';
 import { lacksListSetting, planRevocationList } from '../../plan/revocation.ts';
 import { getRound, isStart } from '../../plan/rounds.ts';
 import { findOutage } from '../../plan/safety/find-outage.ts';
@@ -32,6 +33,7 @@ import { getLayout, getRuntime } from '../../runtimes/index.ts';
 import { listDataFolders } from '../../runtimes/layout.ts';
 import { arrangeJoins } from './join-steps.ts';
 import { checkJoiningVersion } from './joining-version.ts';
+import { describeMissingQuorum, isServingCluster, type ServingCluster } from './serving-cluster.ts';
 
 /** A change of members, as the `member` command asks for it. The run's profile already has the resulting hosts. */
 export interface MemberChange {
@@ -59,21 +61,30 @@ export interface MemberChange {
   isMidMove?: true;
 }
 
+/**
+ * Guard: members are changed only by the member list of a quorum. Every plan passes here, also the second one under the
+ * lock, by which time the quorum may be gone.
+ */
 export const planMemberChange = (change: MemberChange): OperationPlan => ({
-  check: (cluster) => [
-    checkAdopted(cluster, change),
-    change.joins !== undefined && checkControlPlane(cluster),
-    checkMembershipBug(cluster, change),
-    checkJoiningVersion(cluster, change.command),
-  ],
-  arrange: (cluster, actions) => ({
-    actions: arrange(cluster, change, actions),
-    findings: flattenFindings(describeChange(cluster, change)),
-  }),
+  check(cluster) {
+    const { input, profileArg } = cluster;
+    if (!isServingCluster(cluster))
+      return stop(NO_MEMBER_LIST, [], describeMissingQuorum(input.profile.name, profileArg, input.observed));
+    return [
+      checkAdopted(cluster, change),
+      change.joins !== undefined && checkControlPlane(cluster),
+      checkMembershipBug(cluster, change),
+      checkJoiningVersion(cluster, change.command),
+    ];
+  },
+  arrange: (cluster, actions) =>
+    isServingCluster(cluster)
+      ? { actions: arrange(cluster, change, actions), findings: flattenFindings(describeChange(cluster, change)) }
+      : { actions: [] },
 });
 
 /** Orders the actions: the removal, then the shutdown of the former host, then the joins. */
-function arrange(cluster: ClusterView, change: MemberChange, actions: Action[]): Action[] {
+function arrange(cluster: ServingCluster, change: MemberChange, actions: Action[]): Action[] {
   const removal = planRemoval(cluster);
   const joining = (change.joins ?? []).flatMap((name) => cluster.hosts.filter((view) => view.name === name));
   const isRemoval = joining.length === 0;
@@ -136,10 +147,9 @@ const planRemoval = ({ leaving }: ClusterView): Action[] =>
 
 /** Describes the change, with the quorum before and after it, and warns of hosts that are off and of a needless replacement. */
 function describeChange(
-  { input: { observed, leavingHost: inspectedOldHost }, leaving }: ClusterView,
+  { input: { observed, leavingHost: inspectedOldHost }, leaving }: ServingCluster,
   change: MemberChange,
 ): Findings {
-  if (observed === undefined) return [];
   const { retires, skipped } = change;
   const voters = observed.members.filter(({ name, isLearner }) => !isLearner && name !== '').map(({ name }) => name);
   // In a replacement, the new member may have the name of a current voter.
@@ -250,9 +260,9 @@ function planRetirement({ input }: ClusterView): Action[] {
 /**
  * Checks for adopted members that have had no replay yet. A new member cannot join those that talk to their peers without TLS.
  */
-function checkAdopted(cluster: ClusterView, { joins, leavingServes }: MemberChange): Findings {
+function checkAdopted(cluster: ServingCluster, { joins, leavingServes }: MemberChange): Findings {
   const { input, leaving, profileArg } = cluster;
-  const hasPlainPeers = input.observed?.members.some(({ peerUrls }) => peerUrls.some(isHttp));
+  const hasPlainPeers = input.observed.members.some(({ peerUrls }) => peerUrls.some(isHttp));
   if (joins === undefined || !hasPlainPeers)
     return noteKept(
       listAdopted(cluster),
@@ -294,12 +304,11 @@ export function checkControlPlane({ hosts, leaving, profileArg }: ClusterView): 
  * Stops the plan for an etcd version with the known fault `promoted-learners`, which can keep members from starting after later
  * membership changes.
  */
-function checkMembershipBug(cluster: ClusterView, change: MemberChange): Findings {
+function checkMembershipBug(cluster: ServingCluster, change: MemberChange): Findings {
   const { input, leaving, hosts } = cluster;
-  const { observed } = input;
   if (change.acceptsFaults) return [];
   // If all new members are listed already, an interrupted run has added them, and the remaining steps are harmless.
-  const isListed = (name: string) => observed?.members.some((member) => member.name === name);
+  const isListed = (name: string) => input.observed.members.some((member) => member.name === name);
   if (leaving === undefined && change.joins?.every(isListed)) return [];
   const versions = hosts.flatMap((view) => getPresentVersion(view) ?? []);
   const [faultyVersion] = versions.filter((version) => findFault(version) !== undefined);

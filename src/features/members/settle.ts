@@ -25,6 +25,7 @@ import type { Profile, ProfileHost } from '../../profile/schema.ts';
 import { requireMemberAccess } from '../../state/member-access.ts';
 import type { MemberChange } from './plan.ts';
 import { describeQuorum } from './plan.ts';
+import { describeMissingQuorum } from './serving-cluster.ts';
 
 /**
  * Makes these decisions for one change.
@@ -149,11 +150,8 @@ function createQuorumError(
   { profile, profileName }: ConvergeOptions,
   observed: ObservedCluster | undefined,
 ): WizardError {
-  return new WizardError('quorum', t`The members of ${profile.name} cannot be changed right now.`, {
-    step: 'membership',
-    why: t`${observed === undefined ? t`No member is responding.` : t`Members are responding but do not agree on a leader.`} Every membership change requires quorum.`,
-    next: [t`Bring the members back up, or diagnose the problem:`, `etcd-wizard doctor ${quote(profileName)}`],
-  });
+  const { what, why, remedy } = describeMissingQuorum(profile.name, quote(profileName), observed);
+  return new WizardError('quorum', what, { step: 'membership', why, next: remedy });
 }
 
 /**

@@ -3,6 +3,7 @@
  * addresses.
  */
 
+import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { getTransport } from '../../engine/apply/context.ts';
 import { changeMembership } from '../../engine/apply/members.ts';
@@ -10,6 +11,7 @@ import { runScript } from '../../engine/apply/run-script.ts';
 import { getHealthTarget } from '../../engine/apply/start.ts';
 import type { ApplyContext, Operation } from '../../engine/options.ts';
 import { findListed } from '../../etcd/members.ts';
+import { EndpointError } from '../../etcd-client/failure.ts';
 import { transferLeadership } from '../../health/change.ts';
 import { sampleCluster } from '../../health/wait.ts';
 import { OLD_ADDRESSES_FILE } from '../../plan/questions.ts';
@@ -48,15 +50,31 @@ async function handLeadershipOver(
   await transferLeadership(leader, { from: memberId, to: followerId }, context.signal);
 }
 
-const addMember = (context: ApplyContext, action: ActionOf<'member-add'>): Promise<void> =>
-  changeMembership(context, action, t`${action.host} could not be added to the cluster.`, async (client, members) => {
-    if (!members.some(({ peerUrls }) => peerUrls.includes(action.peerUrl))) await client.addLearner([action.peerUrl]);
+/**
+ * Guard: the host starts empty after this step, so its ID must be new. Only a learner that has never started can come from an
+ * earlier try of the step; etcd lists it without a name.
+ */
+function addMember(context: ApplyContext, action: ActionOf<'member-add'>): Promise<void> {
+  const { host, peerUrl } = action;
+  const refused = t`${host} could not be added to the cluster.`;
+  return changeMembership(context, action, refused, async (client, members) => {
+    const listed = findListed(members, { name: host, peerUrl });
+    if (listed === undefined) await client.addLearner([peerUrl]);
+    else if (!listed.isLearner || listed.name !== '')
+      throw new WizardError('quorum', refused, {
+        host,
+        step: 'member add',
+        why: t`The cluster already has a member with its name or address, which must not start without its data.`,
+        next: [t`To see what is left to do:`, `etcd-wizard plan ${context.profileArg}`],
+      });
   });
+}
 
 const promoteMember = (context: ApplyContext, action: ActionOf<'member-promote'>): Promise<void> =>
   changeMembership(context, action, t`${action.host} could not be promoted.`, async (client, members) => {
     const learner = findListed(members, { name: action.host, peerUrl: action.peerUrl });
-    if (learner?.isLearner) await client.promoteMember(learner.id);
+    if (learner === undefined) throw new EndpointError('etcd', 'etcd', t`the cluster has no member ${action.host}`);
+    if (learner.isLearner) await client.promoteMember(learner.id);
   });
 
 export const MEMBER_STEPS: Operation['steps'] = {

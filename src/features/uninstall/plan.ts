@@ -77,17 +77,16 @@ function checkMembers({ input: { profile, observed, facts, state }, hosts, profi
   const onlyInRecord = recordedHosts
     .filter(({ name, address }) => !isReachedHost(name) && profile.hosts.every((host) => host.address !== address))
     .map(({ name }) => name);
-  const members = observed?.members ?? [];
   const profilePeerUrls = listMembers(profile).map(({ peerUrl }) => peerUrl);
   // An unreachable host is recognized by its peer URL, because a replacement keeps the name. An adopted member may have
   // any URL.
   const isKnown = (name: string, peerUrls: readonly string[]) =>
     isReachedHost(name) || peerUrls.some((url) => profilePeerUrls.includes(url)) || state.adopted?.[name] !== undefined;
   // A member without a name has never started.
-  const onlyInCluster = members
+  const onlyInCluster = observed?.members
     .filter(({ name, peerUrls }) => name !== '' && !isKnown(name, peerUrls))
     .map(({ name }) => name);
-  const missingFromProfile = members.length > 0 ? onlyInCluster : onlyInRecord;
+  const missingFromProfile = onlyInCluster ?? onlyInRecord;
   if (missingFromProfile.length === 0) return [];
   const canPull = missingFromProfile.every((name) => onlyInRecord.includes(name));
   return stop('profile-outdated', [], {

@@ -37,7 +37,8 @@ export function findLeavingHolders(cluster: ClusterView, transition: Transition,
 function listLeavingMembers({ input }: ClusterView, { before, after }: Transition, knownMembers: string[]): string[] {
   // A restore founds a new cluster, so the present member list and an interrupted run's record say nothing about it.
   const candidates = isRestore(input) ? knownMembers : before.hosts.map(({ name }) => name);
-  const staying = [...after.hosts, ...(isRestore(input) ? [] : (input.observed?.members ?? []))];
+  // Without a member list these are only candidates, which `planWithDepartures` does not revoke.
+  const staying = input.observed && !isRestore(input) ? [...after.hosts, ...input.observed.members] : after.hosts;
   const dropped = candidates.filter((candidate) => staying.every(({ name }) => name !== candidate));
   // A successor may take the name of the member that it replaces.
   const { leavingName } = input.allowed;

@@ -9,14 +9,14 @@ import { uniq } from 'es-toolkit/array/uniq';
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { CLIENT_TITLES } from '../../profile/consumers.ts';
-import { canSkipHosts, skipsUnrelatedWork } from '../allowed.ts';
+import { canSkipHosts, isRestore, skipsUnrelatedWork } from '../allowed.ts';
 import type { History } from '../applied/history.ts';
 import { planWithHistory } from '../applied/index.ts';
 import { readSettings } from '../applied/outdated.ts';
 import type { MemberCertificate } from '../applied/record.ts';
 import { listPlaceUpdates } from '../client-places.ts';
 import type { RevokedCertificate } from '../controller-state.ts';
-import { type Findings, flattenFindings, isBlocked, stop, warn } from '../finding.ts';
+import { type Findings, flattenFindings, isBlocked, type PreflightFinding, stop, warn } from '../finding.ts';
 import type { PlanInput } from '../input.ts';
 import type { OperationPlan } from '../operation.ts';
 import { isListInEffect, lacksListSetting, listRevoked } from '../revocation.ts';
@@ -57,6 +57,12 @@ export function planWithDepartures(
 
   const departures = findDepartures(cluster, holders, record);
   const { revoked } = departures;
+  // Guard: a member that may still vote is not revoked. The record keeps it, so that the next replay decides.
+  const unconfirmed = cluster.serves || isRestore(input) ? [] : revoked.filter(({ member }) => member !== undefined);
+  if (unconfirmed.length > 0) {
+    const findings = [...firstPlan.findings, warnOfUnconfirmed(cluster, unconfirmed)];
+    return { ...firstPlan, nextRecord: undefined, findings };
+  }
   const revokingInput = withRevoked(input, revoked);
   const plan = revoked.length > 0 ? planWith(revokingInput) : firstPlan;
   const stops = flattenFindings(checkPrograms(cluster, revoked));
@@ -130,6 +136,17 @@ function checkPrograms({ input: { profile }, profileArg }: ClusterView, revoked:
         ],
       }),
     );
+}
+
+function warnOfUnconfirmed({ profileArg }: ClusterView, certificates: RevokedCertificate[]): PreflightFinding {
+  const names = formatList(uniq(certificates.map(nameHolder)));
+  return warn('revocation-unfinished', [], {
+    what: t`This run cannot finish revoking the certificates of ${names}.`,
+    why: t`Only a cluster with quorum can confirm that a member has left.`,
+    remedy: [t`To finish it:`, `etcd-wizard replay ${profileArg}`],
+    isUnmet: true,
+    isUndone: true,
+  });
 }
 
 function describeDepartures(

@@ -199,6 +199,8 @@ function parseInitialMembers(text: string): { name: string; peerUrls: string[] }
   return [...urls].map(([name, peerUrls]) => ({ name, peerUrls }));
 }
 
+export const NO_MEMBER_LIST = 'members-unknown';
+
 /**
  * Compares the profile's hosts with the cluster's member list. If no member answers, the `initial-cluster` of a started
  * member is used instead. That setting may be outdated, so in that case every host that has this cluster's data or was
@@ -228,7 +230,7 @@ export const checkMembership: Check = ({ input, profileArg, hosts }) => {
   const missing = difference.missing.flatMap(({ host }) =>
     allowed.joining?.includes(host) || isAssumedMember(host) ? [] : host,
   );
-  const surplusMembers = compareMemberList(observed?.members ?? [], expected).surplus.filter(
+  const surplusMembers = (observed ? compareMemberList(observed.members, expected).surplus : []).filter(
     ({ name }) => !allowed.absentMembers?.includes(name) && !allowed.joiningOrLeaving?.includes(name),
   );
   const surplus = surplusMembers.map(({ name, peerUrls }) => name || formatList(peerUrls));

@@ -33,7 +33,15 @@ import {
   checkSelinux,
   checkUserland,
 } from './host.ts';
-import { checkIdentity, checkMembership, checkPeerTls, checkRuntime, checkToken, checkTrust } from './identity.ts';
+import {
+  checkIdentity,
+  checkMembership,
+  checkPeerTls,
+  checkRuntime,
+  checkToken,
+  checkTrust,
+  NO_MEMBER_LIST,
+} from './identity.ts';
 import {
   checkCaConflict,
   checkKubeadmEtcd,
@@ -169,7 +177,7 @@ export function preflight(cluster: ClusterView, operationCheck: Check = () => []
   const findings = flattenFindings([operationCheck, ...CHECKS].map((check) => check(cluster)));
   // Each of these findings would cause all the others, so it is reported alone.
   const rootCause = findings.find(({ id }) =>
-    ['restore-unfinished', 'uninstall-unfinished', 'runtime-changed'].includes(id),
+    ['restore-unfinished', 'uninstall-unfinished', 'runtime-changed', NO_MEMBER_LIST].includes(id),
   );
   if (rootCause) return [rootCause];
   // Hosts that have swapped addresses look wrong in many other ways, so that finding is reported alone, too.

@@ -5,7 +5,6 @@
 
 import type { ProgramFact } from '../../base/facts.ts';
 import { t } from '../../base/language.ts';
-import { findListed } from '../../etcd/members.ts';
 import {
   type Expectations,
   findStartProblems,
@@ -16,6 +15,7 @@ import {
 import { describeNextStart, describeRunning, type ExpectedStart, listValues } from '../../etcd/next-start/describe.ts';
 import type { HostTexts } from '../../runtimes/types.ts';
 import { getPresentVersion } from '../archive-actions.ts';
+import { wasStarted } from '../first-start.ts';
 import { renderMemberFiles } from '../member-files.ts';
 import type { Action } from '../types.ts';
 import type { ClusterView, HostView } from '../view.ts';
@@ -77,13 +77,11 @@ function listExpectations(cluster: ClusterView, view: HostView, start: PlannedSt
     const versions = Object.values(observed?.versions ?? { own: runningVersion });
     acceptable.push(describePresentAddresses(view, presentFiles), ...versions.map((version) => ({ version })));
   }
-  // The member list has a member's client URLs only once that member has started.
-  const hasRunBefore = (findListed(observed?.members ?? [], view.member)?.clientUrls.length ?? 0) > 0;
   // The running process does not use the files that are in its data directory now.
   const isDataReplaced = process !== undefined && facts.dataDirs[layout.dataDir]?.notUsedBy?.includes(process.pid);
   let data: Expectations['data'];
   if (isDataReplaced) data = { state: 'replaced', path: layout.dataDir };
-  else if (hasRunBefore && !hasOwnWal) data = { state: 'lost', path: layout.walDir ?? layout.dataDir };
+  else if (wasStarted(cluster, view) && !hasOwnWal) data = { state: 'lost', path: layout.walDir ?? layout.dataDir };
   return {
     running: running && { ...running, version: runningVersion },
     planned: acceptable,

@@ -1,6 +1,7 @@
 /** The rounds in which hosts join, and in which the other members restart. */
 import { expect, it } from 'vitest';
 import { arrangeJoins } from '../../../src/features/members/join-steps.ts';
+import { isServingCluster } from '../../../src/features/members/serving-cluster.ts';
 import { LAST_ROUND } from '../../../src/plan/host-jobs.ts';
 import type { Action } from '../../../src/plan/types.ts';
 import { buildClusterView } from '../../../src/plan/view.ts';
@@ -14,16 +15,17 @@ function arrange({ input }: World, joining: string[], steps: string[]): string[]
     return { round: Number(round), kind, host } as Action;
   });
   const views = cluster.hosts.filter(({ name }) => joining.includes(name));
-  return arrangeJoins(cluster, views, actions)
+  return arrangeJoins(isServingCluster(cluster) ? cluster : expect.fail(), views, actions)
     .toSorted((a, b) => (a.round ?? 1) - (b.round ?? 1))
     .map(({ round, kind, host }) => `${round} ${kind} ${host}`);
 }
 
 function withoutMembers(names: string[], changes = {}): World {
   const world = healthyWorld(changes);
+  const observed = healthyWorld().input.observed ?? expect.fail();
   for (const name of names) stopMember(world, name);
-  const { observed } = world.input;
-  if (observed) observed.members = observed.members.filter(({ name }) => !names.includes(name));
+  const members = observed.members.filter(({ name }) => !names.includes(name));
+  world.input.observed = { ...observed, members, serving: members.map(({ name }) => name) };
   return world;
 }
 
