@@ -3,6 +3,7 @@
 import { t } from '../base/language.ts';
 import { CATALOGUE } from './catalogue.ts';
 import type { CauseId } from './causes/ids.ts';
+import { IMAGE_PULL } from './causes/start/setup-stopped/kubeadm.ts';
 import { diagnose } from './diagnose.ts';
 import { quoteLine } from './engine/patterns.ts';
 import { fixWithProfile } from './fix/select.ts';
@@ -41,8 +42,16 @@ export function explainLogs(
       id,
       // A rule's summary says more than the title; a quoted line needs the title before it.
       sentence: quotes.has(firstEvidence) ? `${title} ("${firstEvidence}").` : firstEvidence,
-      next: ACCESS_CAUSES.has(id)
-        ? [t`To find and correct the owner or mode:`, `etcd-wizard doctor ${profile} --fix`]
-        : [...fix.words, ...fix.commands],
+      next: adviseWithProfile(id, firstEvidence, profile) ?? [...fix.words, ...fix.commands],
     }));
+}
+
+/** Replaces the catalog's advice, which is for clusters that other tools have set up. */
+function adviseWithProfile(id: string, evidence: string, profile: string): string[] | undefined {
+  if (ACCESS_CAUSES.has(id)) return [t`To find and correct the owner or mode:`, `etcd-wizard doctor ${profile} --fix`];
+  if (!IMAGE_PULL.test(evidence)) return undefined;
+  return [
+    t`Set etcd.image in the profile to an etcd image that the hosts can pull:`,
+    `etcd-wizard profile edit ${profile}`,
+  ];
 }

@@ -160,6 +160,8 @@ interface Applied extends Pick<ApplyContext, 'plan' | 'peerCredentials'> {
  */
 async function apply(run: Run, firstPlan: Plan, touched: Set<string>): Promise<Applied | ConvergeResult> {
   const { options, source, stamp, transports } = run;
+  const { pullImages } = await import('./apply/images.ts');
+  await pullImages(options, transports, firstPlan);
   await begin(run, firstPlan);
   const { applyPlan } = await import('./apply/run.ts');
   const controllerState = await options.state.read();

@@ -43,6 +43,7 @@ const PHASE_OF: Partial<Record<Action['kind'], Phase>> = {
   'stop-foreign': 'stop',
   'install-package': 'install',
   'send-archive': 'install',
+  'pull-image': 'install',
   'switch-etcd': 'install',
   'ensure-user': 'install',
   'snapshot-restore': 'restore',

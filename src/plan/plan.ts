@@ -25,6 +25,7 @@ import type { Findings, PreflightFinding } from './finding.ts';
 import { flattenFindings, isBlocked, note, warn } from './finding.ts';
 import { planHostActions, planInstallation } from './host-actions.ts';
 import { withoutUnrelatedWarnings } from './host-warnings.ts';
+import { planImages } from './images.ts';
 import type { PlanInput } from './input.ts';
 import { planWatchRestarts } from './open-watches.ts';
 import type { OperationPlan } from './operation.ts';
@@ -178,6 +179,7 @@ function buildPlan(input: PlanInput, cluster: ClusterView, operation: OperationP
       ],
       actions: [],
     };
+  const allActions = [...planRaftSnapshot(cluster, actions), ...actions];
   return {
     ...base,
     // The operation may set any field of the plan.
@@ -195,7 +197,7 @@ function buildPlan(input: PlanInput, cluster: ClusterView, operation: OperationP
       awaitedCertificates && noteWaiting(cluster, awaitedCertificates, actions),
     ]),
     // A round begins when the earlier ones are done and the cluster is healthy. Most plans have only round 1.
-    actions: [...planRaftSnapshot(cluster, actions), ...actions].toSorted((a, b) => (a.round ?? 1) - (b.round ?? 1)),
+    actions: [...planImages(cluster, allActions), ...allActions].toSorted((a, b) => (a.round ?? 1) - (b.round ?? 1)),
     ...(awaitedCertificates && { waiting: awaitedCertificates }),
     ...(isRenewal(input) && { renewal: true as const }),
   };

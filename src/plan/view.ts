@@ -48,6 +48,8 @@ export interface HostView extends RuntimeHost, Program {
   foreignProcesses: EtcdProcess[];
   /** Etcd's version in the present manifest of a static pod. */
   podVersion?: string;
+  /** The image in the present manifest, whoever wrote it. */
+  configuredImage?: string;
   /** Etcd's version, as the serving member reports it. */
   reportedVersion?: string | undefined;
   /**
@@ -243,6 +245,7 @@ function buildHostView(
     podVersion: isConfigured ? parseImageVersion(presentImage ?? '') : undefined,
     originalSetup,
     isControlPlane,
+    configuredImage: configuration?.image,
     configuredVariables,
     configuredCluster,
     hasClusterFiles,

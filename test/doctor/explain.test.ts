@@ -53,6 +53,12 @@ describe('explainLogs', () => {
     expect(first?.next.slice(1)).toEqual(['etcd-wizard doctor home --fix']);
   });
 
+  it('names the profile’s field for an image that cannot be pulled', () => {
+    const lines = ['E0104 pod_workers.go:1324] err="Back-off pulling image \\"registry.k8s.io/etcd:3.6.16-0\\""'];
+    const [first] = explainLogs([{ host: 'pi1', lines }], 'home');
+    expect(first?.next).toEqual([expect.stringContaining('etcd.image'), 'etcd-wizard profile edit home']);
+  });
+
   it('omits consequences of the cause', () => {
     const found = explainLogs([
       { host: 'pi1', lines: ['open /etc/etcd/ssl/peer.pem: no such file or directory'] },

@@ -58,7 +58,12 @@ describe('a stacked cluster before kubeadm runs', () => {
   it('gets static pods in kubeadm’s layout without a runtime in the profile', () => {
     const world = stackedWorld();
     expect(found(world)).toBe('note kubeadm-layout pi1,pi2,pi3; note start-check-limited pi1,pi2,pi3');
-    expect(actions(world).filter((id) => id.endsWith('pi1'))).toEqual(['files:pi1', 'measure-disk:pi1', 'start:pi1']);
+    expect(actions(world).filter((id) => id.endsWith('pi1'))).toEqual([
+      'pull-image:pi1',
+      'files:pi1',
+      'measure-disk:pi1',
+      'start:pi1',
+    ]);
     const files = planCluster(world.input).actions.find(({ id }) => id === 'files:pi1');
     const paths = files?.kind === 'files' ? files.files.map(({ path }) => path) : [];
     expect(paths.filter((path) => path.startsWith('/etc/kubernetes/pki')).sort()).toEqual([

@@ -32,6 +32,7 @@ describe('a new cluster of static pods', () => {
     const world = podWorld();
     expect(stops(world)).toBe('');
     expect(idsOf(world).filter((id) => id.endsWith('pi1'))).toEqual([
+      'pull-image:pi1',
       'ensure-user:pi1',
       'files:pi1',
       'measure-disk:pi1',
@@ -89,7 +90,7 @@ describe('a running cluster of static pods', () => {
     facts.etcdProcesses = [];
     observe(world);
     expect(stops(world)).toBe('');
-    expect(idsOf(world)).toEqual(['files:pi2', 'restart:pi2']);
+    expect(idsOf(world)).toEqual(['pull-image:pi2', 'files:pi2', 'restart:pi2']);
     expect(plan(world).actions.at(-1)).toMatchObject({ wasRunning: false });
   });
 
@@ -109,7 +110,7 @@ describe('a running cluster of static pods', () => {
     facts.etcdProcesses = [];
     facts.services.kubelet = { name: 'kubelet', exists: true, active: 'active', enabled: true, masked: false };
     observe(world);
-    expect(idsOf(world)).toEqual(['restart:pi2']);
+    expect(idsOf(world)).toEqual(['pull-image:pi2', 'restart:pi2']);
   });
 });
 
@@ -121,9 +122,9 @@ it('a static pod’s layout follows the CIS benchmark: manifest 600 root:root, d
 
 describe('static pods with another version of etcd', () => {
   it.each([
-    ['3.5.24', '3.5.33', '', ['files', 'restart']],
-    ['3.5.33', '3.5.24', '', ['files', 'restart']],
-    ['3.5.33', '3.6.11', '', ['raft-snapshot', 'files', 'restart']],
+    ['3.5.24', '3.5.33', '', ['pull-image', 'files', 'restart']],
+    ['3.5.33', '3.5.24', '', ['pull-image', 'files', 'restart']],
+    ['3.5.33', '3.6.11', '', ['pull-image', 'raft-snapshot', 'files', 'restart']],
     ['3.5.24', '3.6.11', 'upgrade-step', []],
     ['3.5.33', '3.7.1', 'upgrade-step', []],
     ['3.5.24', '3.4.45', 'downgrade', []],

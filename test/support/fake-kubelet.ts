@@ -31,3 +31,12 @@ export function removeManifest(files: Files): void {
 
 export const listPodFlags = (files: Files): string[] =>
   parse(files.get(MANIFEST)?.text ?? '').spec.containers[0].command.slice(1);
+
+/** A host with this file reaches no registry, and has the images that the file lists. */
+export const OFFLINE_IMAGES = '/var/lib/containerd/images';
+
+export function pullImage(files: Files, image: string) {
+  const images = files.get(OFFLINE_IMAGES)?.text?.split(' ');
+  if (images === undefined || images.includes(image)) return {};
+  return { code: 70, stdout: images.map((each) => `@image ${each}\n`).join(''), stderr: 'no such host\n' };
+}

@@ -3,6 +3,7 @@
 import { SWITCH_SCRIPT } from '../../src/engine/apply/archive.ts';
 import SEND_SCRIPT from '../../src/engine/apply/archive-send.sh';
 import HURRY_STOP from '../../src/engine/apply/hurry-stop.sh';
+import PULL_IMAGE from '../../src/engine/apply/pull-image.sh';
 import { READ_NEWEST_SNAPSHOT } from '../../src/engine/apply/voters.ts';
 import {
   CURRENT,
@@ -15,7 +16,7 @@ import {
 import DISK_SCRIPT from '../../src/hosts/scripts/disk.sh';
 import READ_DATABASE from '../../src/hosts/scripts/read-database.sh';
 import { GUARD_FILE } from '../../src/plan/package-guard.ts';
-import { installManifest, removeManifest, START_POD } from './fake-kubelet.ts';
+import { installManifest, pullImage, removeManifest, START_POD } from './fake-kubelet.ts';
 import type { MemoryEtcd } from './memory-etcd.ts';
 import type { MemoryHost } from './memory-host.ts';
 
@@ -61,6 +62,7 @@ export const listScripts = (cluster: Cluster, { start, note }: Members): FakeScr
       return start(name);
     },
   ],
+  [PULL_IMAGE, (name, [image = '']) => pullImage(cluster.hosts[name].files, image)],
   [HURRY_STOP, () => undefined],
   ['exec systemctl stop', (name) => halt(cluster, name, 'stop')],
   ['systemctl --no-reload disable --now', (name) => halt(cluster, name, 'stop for good')],

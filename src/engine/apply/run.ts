@@ -45,7 +45,8 @@ const SENDS_AT_ONCE = 6;
  * @throws WizardError of the failed action; completed actions stay, and the next run continues from there
  */
 export async function applyPlan(context: ApplyContext, beforeHosts?: () => Promise<void>): Promise<void> {
-  const { actions } = context.plan;
+  // The images were pulled before the run recorded anything.
+  const actions = context.plan.actions.filter(({ kind }) => kind !== 'pull-image');
   for (const action of actions.filter(({ host }) => host === 'controller'))
     if (!isStart(action)) await applyStep(context, action);
 

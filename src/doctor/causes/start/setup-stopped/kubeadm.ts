@@ -9,6 +9,8 @@ import type { Pattern } from '../../types.ts';
 const LIST_CONTAINERS = 'sudo crictl ps -a --name etcd';
 const SHOW_LOG = 'sudo crictl logs --tail 50 $(sudo crictl ps -a --name etcd -q | head -n 1)';
 
+export const IMAGE_PULL = /[Bb]ack-off pulling image \\{0,3}"?(?<image>[\w.:/@-]*\betcd[\w.:/@-]*)/;
+
 /** kubeadm's upgrade timed out: it waits for the kubelet to report a new hash for etcd's pod. */
 const SAME_HASH =
   /(?:Failed to upgrade|couldn't upgrade|upgrade\/apply).{0,400}static Pod hash for component etcd on Node (?<host>[\w.-]+) did not change/i;
@@ -54,7 +56,7 @@ export const KUBEADM_PATTERNS: readonly SetupPattern[] = [
     commands: ['kubectl get csr', 'sudo crictl exec -it $(sudo crictl ps --name etcd -q | head -n 1) sh'],
   },
   {
-    match: /[Bb]ack-off pulling image \\{0,3}"?(?<image>[\w.:/@-]*\betcd[\w.:/@-]*)/,
+    match: IMAGE_PULL,
     followedBy: /:(?:6443|8443)\b.{0,200}(?:connection refused|EOF|timeout)|(?:ErrImagePull|ImagePullBackOff)/,
     title: t`The etcd image cannot be pulled, so etcd does not start`,
     instructions: [
