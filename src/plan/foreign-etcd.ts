@@ -61,7 +61,11 @@ export function canStop(view: HostView, process: EtcdProcess): boolean {
  * write new data under its old identity.
  */
 export const mustStopFormerMember = (view: HostView): boolean =>
-  view.isReturningHost && (view.formerService !== undefined || view.runtime.isStarted(view));
+  view.isReturningHost && (view.formerService !== undefined || view.runtime.isStarted(view) || hasFormerPod(view));
+
+/** A pod outlives its manifest: by seconds, or for good if the kubelet waits for its API server. */
+const hasFormerPod = ({ runtime, foreignProcesses, layout }: HostView): boolean =>
+  runtime.usesKubelet && foreignProcesses.some(({ dataDir }) => dataDir === layout.dataDir);
 
 /** Whether the folder is the member's data or WAL directory, or lies inside one. */
 export const isConflicting = ({ layout }: HostView, folder: string): boolean =>

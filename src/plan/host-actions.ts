@@ -31,11 +31,12 @@ import { type ClusterView, type HostView, isRunning } from './view.ts';
 /** @param prepare adds the operation's own actions before the host's files, and reasons for a restart after them */
 export function planHostActions(cluster: ClusterView, view: HostView, prepare: OperationPlan['prepareHost']): Action[] {
   const files = planHostFiles(cluster, view);
-  // A renewal changes only certificates. So does any run on a kubeadm control plane, apart from timers.
+  // A renewal changes only certificates. So does any run on a kubeadm control plane, apart from timers and a restore's data.
   if (isRenewal(cluster.input) || view.isControlPlane)
     return [
+      ...(view.getsNewData ? planTakeover(cluster, view) : []),
       ...buildFilesAction(view, files),
-      ...(isRunning(view) ? planStart(cluster, view, files) : []),
+      ...(isRunning(view) || isRestore(cluster.input) ? planStart(cluster, view, files) : []),
       ...(isRenewal(cluster.input) ? [] : planJobs(cluster, view)),
     ];
   const operationSteps = prepare?.(cluster, view) ?? { actions: [], restart: [] };

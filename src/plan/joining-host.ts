@@ -12,8 +12,8 @@ export const isNewcomer = ({ allowed, observed }: Pick<PlanInput, 'allowed' | 'o
 
 /**
  * Whether a restore still has to replace the host's data. A restore writes its new cluster token into the configuration
- * after the data, so a host with both is done.
- * @param configuration the text of the member's configuration file
+ * after the data, so a host with both is done. kubeadm's manifest does not get the token, so the mark in the data counts there.
+ * @param configuration the text of the member's configuration file, or of that mark
  * @param hasWal its data directory has a write-ahead log
  */
 export const isReplaced = (

@@ -27,11 +27,14 @@ interface ProgramHost {
   goArch: string;
   /** The image in the host's present manifest. */
   presentImage?: string;
+  /** kubeadm chooses the image, whatever the profile says. */
+  isControlPlane: boolean;
 }
 
 const PACKAGE_BINARY = '/usr/bin/etcd';
 
-export function selectProgram(input: PlanInput, { facts, runtime, goArch, presentImage }: ProgramHost): Program {
+export function selectProgram(input: PlanInput, host: ProgramHost): Program {
+  const { facts, runtime, goArch, presentImage, isControlPlane } = host;
   const { profile, embedded } = input;
   const { installed, candidate } = facts.package;
   // Nothing is installed for a pod, or for an embedded cluster, which brings its own binary.
@@ -43,17 +46,22 @@ export function selectProgram(input: PlanInput, { facts, runtime, goArch, presen
   const rollbackTarget = findRollbackTarget(input, facts);
   const choice = { needsPackage, upgradesPackage, archive, rollbackTarget };
 
-  const image = profile.etcd.image ?? presentImage;
+  const wanted = isControlPlane ? { image: presentImage, version: undefined } : profile.etcd;
+  const image = wanted.image ?? presentImage;
   const imageVersion = parseImageVersion(image ?? '');
+  // The profile of an adopted control plane has no version, and a reinstalled host or an image's digest shows none.
   const version = runtime.runsImage
-    ? (profile.etcd.version ?? imageVersion)
+    ? (wanted.version ??
+      imageVersion ??
+      input.observed?.versions?.[facts.host] ??
+      input.state.resolved?.versions?.[facts.host])
     : (embedded?.etcdVersion ?? findBinaryVersion(choice, facts));
   return {
     ...choice,
     version,
     binary: embedded?.etcdPath ?? findBinaryPath(choice, facts),
     // Keep the present image if its etcd version is right: its tag also has a build number, which may differ from ours.
-    image: profile.etcd.image ?? (imageVersion === version ? image : undefined),
+    image: wanted.image ?? (imageVersion === version ? image : undefined),
   };
 }
 

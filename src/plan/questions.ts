@@ -17,6 +17,7 @@ import type { Profile, ProfileHost } from '../profile/schema.ts';
 import { getRuntime, listPossibleLayouts } from '../runtimes/index.ts';
 import {
   type Embedded,
+  getPlacedMark,
   getRestoredMark,
   getRestoreFolder,
   type Layout,
@@ -33,6 +34,7 @@ import { listToolPaths } from './host-packages.ts';
 import { listModeSamples, listPassedFolders } from './modes.ts';
 import { listOwnerSamples } from './owners.ts';
 import { GUARD_FILE } from './package-guard.ts';
+import { getEtcdutlBeside } from './preflight/etcdutl.ts';
 import { getDatabasePath } from './quota.ts';
 import { listReplacedFolders } from './replaced-keys.ts';
 import { canNeedRequests, getPendingKeyPath } from './requests.ts';
@@ -56,8 +58,11 @@ export function listFactQuestions(
 ): Map<string, FactQuestions> {
   const questionsByHost = new Map<string, FactQuestions>();
   for (const host of profile.hosts) {
-    const questions = listQuestions(profile, listPossibleLayouts(profile, host, embedded), jobs);
-    const files = uniq([...questions.files, ...listAdoptedFiles(state?.adopted?.[host.name])]);
+    const layouts = listPossibleLayouts(profile, host, embedded);
+    const questions = listQuestions(profile, layouts, jobs);
+    const adopted = state?.adopted?.[host.name];
+    const marks = adopted?.isControlPlane ? layouts.map(getPlacedMark) : [];
+    const files = uniq([...questions.files, ...listAdoptedFiles(adopted), ...marks]);
     // The checksums of the private keys that this computer has issued to the host.
     const knownKeys = Object.entries(state?.issued ?? {}).flatMap(([id, { keySha256 }]) =>
       id.startsWith(`${host.name}/`) && keySha256 !== '' ? [keySha256] : [],
@@ -124,6 +129,7 @@ function listQuestions(profile: Profile, layouts: readonly Layout[], jobs: reado
     // Paths of which only the metadata is needed.
     paths: [
       ...(isRealHost ? listToolPaths(profile, jobs) : []),
+      ...(profile.etcd.program === undefined ? [] : [getEtcdutlBeside(profile.etcd.program)]),
       ...(fromArchive ? [CURRENT, ...PROGRAMS.map(getProgramLink)] : []),
       ...(isRealHost ? collect((layout) => [...listModeSamples(layout), getRestoreFolder(layout)]) : []),
       // The files whose owners are sampled include the database, whose size is compared with the quota.

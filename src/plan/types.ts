@@ -170,8 +170,8 @@ export type Action = ActionBase &
      * Restores a member's data from the snapshot into a separate folder. `flags` are passed to etcd's restore command.
      */
     | { kind: 'snapshot-restore'; folder: string; flags: string[]; token: string }
-    /** Moves the restored data from that folder to where the member expects it. */
-    | { kind: 'snapshot-place'; folder: string; dataDir: string; walDir?: string }
+    /** Moves the restored data from that folder to where the member expects it. `owner`: USER:GROUP, if not etcd's. */
+    | { kind: 'snapshot-place'; folder: string; dataDir: string; walDir?: string; owner?: string }
     /**
      * Makes etcd's users and roles match the profile. With `pauses` it only turns authentication off, until a later
      * action of this kind. `endsWatches`: a client loses read access, so every member has to restart afterward.

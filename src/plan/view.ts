@@ -16,8 +16,9 @@ import type { Anchor, CertificateInfo } from '../pki/types.ts';
 import { parseImageVersion } from '../profile/names.ts';
 import type { ProfileHost } from '../profile/schema.ts';
 import { getLayout, getRuntime } from '../runtimes/index.ts';
-import { type Layout, listDataFolders } from '../runtimes/layout.ts';
+import { getPlacedMark, type Layout, listDataFolders } from '../runtimes/layout.ts';
 import type { PeerScheme } from '../runtimes/settings.ts';
+import { NODE_CONFIG } from '../runtimes/static-pod/kubelet.ts';
 import type { Runtime, RuntimeHost } from '../runtimes/types.ts';
 import { isRestore } from './allowed.ts';
 import type { AdoptedMember, ControllerState } from './controller-state.ts';
@@ -36,7 +37,7 @@ export interface HostView extends RuntimeHost, Program {
   goArch: string;
   /** Set while an adopted member still runs with its original configuration. */
   originalSetup?: AdoptedMember;
-  /** The member belongs to a Kubernetes control plane: kubeadm writes its manifest, and only its certificates are renewed here. */
+  /** The host belongs to an adopted control plane. Its manifest stays kubeadm's in every operation, also with new data. */
   isControlPlane: boolean;
   /** The cluster for which etcd-wizard wrote the present configuration. */
   configuredCluster?: string;
@@ -212,18 +213,23 @@ function buildHostView(
   const configuration = configText === undefined ? undefined : runtime.readConfiguration(configText);
   const configuredCluster = configText === undefined ? undefined : readClusterName(configText);
   const isConfigured = configuredCluster === profile.name;
-  const getsNewData = isNewcomer(input, member) || isReplaced(input, configText, hasWal);
 
   // Without a configuration that the wizard wrote, the host is recognized by the record of the adoption, or by its certificates.
   const isUnconfigured = configuredCluster === undefined;
   const adoptedMember = isUnconfigured ? input.state.adopted?.[host.name] : undefined;
-  const keepsData = !getsNewData && hasWal;
-  const { originalSetup, isControlPlane, isAdoptedHost } = classifyAdopted(adoptedMember, member, keepsData);
+  const isReinstalled = configText === undefined && facts.files[NODE_CONFIG] === undefined;
+  const isControlPlane = adoptedMember?.isControlPlane === true && !isReinstalled;
+  const tokenText = isControlPlane ? facts.files[getPlacedMark(layout)]?.content : configText;
+  const getsNewData = isNewcomer(input, member) || isReplaced(input, tokenText, hasWal);
+  const originalSetup = hasWal && !getsNewData && !adoptedMember?.isControlPlane ? adoptedMember : undefined;
+  // The same name and peer URL identify the host on which the member was adopted.
+  const isAdoptedHost = adoptedMember?.settings['initial-advertise-peer-urls']?.split(',').includes(member.peerUrl);
   const isRecognizedByCertificate = (issuers: readonly CertificateInfo[]) =>
     isUnconfigured && hasCertificateFrom(input, facts, layout, issuers);
+  const isReturningHost = getsNewData && (isConfigured || isControlPlane || isAdoptedHost === true);
   const hasClusterFiles =
-    (isConfigured && !getsNewData) || originalSetup !== undefined || isControlPlane || isRecognizedByCertificate(cas);
-  const isReturningHost = getsNewData && (isConfigured || isAdoptedHost);
+    !isReturningHost &&
+    (isConfigured || isControlPlane || originalSetup !== undefined || isRecognizedByCertificate(cas));
 
   const configuredVariables = originalSetup ? toVariables(originalSetup.settings) : configuration?.variables;
   // The member's process is recognized by its data directory: the profile's, or the one that the host still uses.
@@ -241,7 +247,7 @@ function buildHostView(
     layout,
     runtime,
     goArch,
-    ...selectProgram(input, { facts, runtime, goArch, presentImage }),
+    ...selectProgram(input, { facts, runtime, goArch, presentImage, isControlPlane }),
     podVersion: isConfigured ? parseImageVersion(presentImage ?? '') : undefined,
     originalSetup,
     isControlPlane,
@@ -262,17 +268,6 @@ function buildHostView(
       isReturningHost && adoptedMember?.service !== layout.serviceName ? adoptedMember?.service : undefined,
     takeOver: input.takeOver.includes(host.name) || isReturningHost,
     disks: embedded ? [] : listDisks(facts, layout),
-  };
-}
-
-/** @param keepsData the host has a member's data and keeps it; false if it only takes an adopted member's name */
-function classifyAdopted(adopted: AdoptedMember | undefined, member: Member, keepsData: boolean) {
-  const isControlPlane = keepsData && adopted?.isControlPlane === true;
-  return {
-    isControlPlane,
-    originalSetup: keepsData && !isControlPlane ? adopted : undefined,
-    // The same name and peer URL identify the host on which the member was adopted.
-    isAdoptedHost: adopted?.settings['initial-advertise-peer-urls']?.split(',').includes(member.peerUrl) === true,
   };
 }
 

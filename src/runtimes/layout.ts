@@ -115,3 +115,6 @@ export const getRestoreFolder = ({ dataDir }: Pick<Layout, 'dataDir'>): string =
 /** The file that holds the restore's token once its data is complete. */
 export const getRestoredMark = (layout: Pick<Layout, 'dataDir'>): string =>
   posix.join(getRestoreFolder(layout), 'ready');
+
+/** The file in a member's data that holds the token of the restore that has put this data in place. */
+export const getPlacedMark = ({ dataDir }: Pick<Layout, 'dataDir'>): string => posix.join(dataDir, 'member/restored');

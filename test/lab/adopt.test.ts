@@ -7,7 +7,9 @@ import { waitFor } from '../setup/process.ts';
 import { buildByHand, buildGuide003, type ManualCluster, TOKEN } from './by-hand.ts';
 import { runUntil } from './interruption.ts';
 import { Lab } from './lab.ts';
+import { switchOff } from './neglect.ts';
 import { expectNothingToDo } from './outcome.ts';
+import { runWizard } from './paste.ts';
 import { expectComesBack } from './reboot.ts';
 import { startClient } from './while-writing.ts';
 
@@ -97,6 +99,28 @@ describe.each([{ tls: false }, { tls: true }])('cluster built by guide 002 (TLS:
     await expectNothingToDo(lab, 'byhand');
   });
 });
+
+it('restores and rescues an adopted cluster whose programs are only in /opt/etcd', async () => {
+  const scratch = await mkdtemp(join(tmpdir(), 'adopt-'));
+  const lab = await Lab.start({ hosts: ['master1', 'master2', 'master3'], etcd: 'none' });
+  const cluster = await buildByHand(lab, scratch, { tls: false });
+  onTestFinished(async () => {
+    await cluster.remove();
+    await lab.stop();
+    await rm(scratch, { recursive: true, force: true });
+  });
+  const ctl = (command: string) => lab.host(0).sh(`${CTL} --endpoints http://${lab.host(0).address}:2379 ${command}`);
+  await waitFor('a write', () => ctl('put kept from-before').then(Boolean, () => false), 60_000, 500);
+  await runWizard(lab, `adopt pi@${lab.host(0).address} --name byhand`);
+  await runWizard(lab, 'replay byhand --yes');
+  await ctl('del kept');
+  const [restore] = /snapshot restore byhand \S+/.exec(await runWizard(lab, 'snapshot list byhand')) ?? [];
+  await runWizard(lab, `${restore} --over byhand --yes`);
+  expect(await ctl('get kept')).toContain('from-before');
+  for (const host of lab.hosts.slice(1)) await switchOff(host);
+  await runWizard(lab, 'rescue byhand --without master2 --without master3 --yes');
+  expect(await ctl('get kept')).toContain('from-before');
+}, 900_000);
 
 describe('cluster built by guide 003, one of whose members has failed', () => {
   let lab: Lab;

@@ -3,8 +3,20 @@ import { expect, it } from 'vitest';
 import { stop } from '../../src/plan/finding.ts';
 import { planCluster } from '../../src/plan/plan.ts';
 import type { Plan } from '../../src/plan/types.ts';
+import { NODE_CONFIG } from '../../src/runtimes/static-pod/kubelet.ts';
 import { changed, planMembers } from '../features/plans.ts';
-import { factsOf, fakeCa, healthyWorld, newWorld, observe, on, stopMember, stopsOf, type World } from './fixtures.ts';
+import {
+  factsOf,
+  fakeCa,
+  healthyWorld,
+  newWorld,
+  observe,
+  on,
+  rootFile,
+  stopMember,
+  stopsOf,
+  type World,
+} from './fixtures.ts';
 import { adoptedWorld, podWorld } from './worlds.ts';
 
 const plan = (...given: Parameters<typeof changed>) => planCluster(changed(...given).input);
@@ -93,6 +105,7 @@ it.each<[string, ids: string, () => Plan]>([
     () => {
       const world = adoptedWorld();
       for (const member of Object.values(world.input.state.adopted ?? {})) member.isControlPlane = true;
+      for (const { files } of world.input.facts.slice(0, 2)) files[NODE_CONFIG] = rootFile(NODE_CONFIG);
       return planMembers(world, { leavingId: '3', joins: ['pi3'] });
     },
   ],

@@ -1,7 +1,7 @@
 /** Debian's containerd and runc for the lab's hosts, and the images that static pods of etcd need. */
 import { createHash } from 'node:crypto';
 import { copyFile, mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { unpackPackages } from './apt.ts';
 import { once } from './cache.ts';
 import { DEFAULT_ETCD, etcdBinaries } from './etcd.ts';
@@ -64,7 +64,7 @@ export async function packContainerRuntime(etcdImage: string): Promise<string> {
  */
 export async function packControlPlane(programs: string, images: readonly string[]): Promise<string> {
   const etcd = await etcdBinaries(DEFAULT_ETCD);
-  const contents: Record<string, string[]> = { etcd: [etcd.etcd, etcd.etcdctl] };
+  const contents: Record<string, string[]> = { etcd: [etcd.etcd, etcd.etcdctl, join(dirname(etcd.etcd), 'etcdutl')] };
   for (const name of ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'])
     contents[name] = [join(programs, name)];
   return once('control-plane', { contents, images }, async (part) => {

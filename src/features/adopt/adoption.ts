@@ -153,7 +153,7 @@ function describeSwitchToTls({ file, members }: AdoptedCluster): string[] {
 
 function describeReplay({ isRecovered }: AdoptedCluster, isControlPlane: boolean): string {
   if (isControlPlane)
-    return t`This etcd belongs to a Kubernetes control plane: kubeadm still manages its settings, version and members, and a replay does not change its manifests. The wizard handles health checks, diagnosis and certificates.`;
+    return t`This etcd belongs to a Kubernetes control plane: kubeadm still manages its settings, version and members, and a replay does not change its manifests. The wizard handles health checks, diagnosis, certificates, backups and restores.`;
   if (isRecovered) return t`etcd-wizard built this cluster: a replay changes only what differs from the profile.`;
   return t`Applying the profile (replay) keeps the data, names, addresses and membership. It replaces the configuration, certificates and service, one member at a time.`;
 }

@@ -39,9 +39,11 @@ export async function buildRebuild(rescue: Rescue, rebuild: Rebuild, converge: C
   if (gone.length > 0 && !loaded.stored)
     throw createOwnFileError(loaded, [t`Import it first, because a rescue removes hosts from the profile.`]);
   const { addressing, name } = loaded.profile;
+  const { adopted } = await rescue.state.read();
   const dropHosts = (before: ProfileFile): ProfileFile => {
     const hosts = before.hosts.filter((host) => !gone.includes(host.name));
-    const after = followMembers(before, { ...withoutCaHost(before, gone), hosts });
+    const controlPlaneHost = hosts.find((host) => adopted?.[host.name]?.isControlPlane)?.name;
+    const after = followMembers(before, { ...withoutCaHost(before, gone, controlPlaneHost), hosts });
     // Addressing defaults to DNS names if all hosts have one, so removing a host without a name could switch it.
     const keepsAddressing = readProfile(writeProfile(after), '').profile.addressing === addressing;
     return keepsAddressing ? after : { ...after, addressing };
@@ -76,11 +78,18 @@ export async function buildRebuild(rescue: Rescue, rebuild: Rebuild, converge: C
   return (await needsNewCa(request, converge, run)) ? withNewCa(request, rescue, { keepsParentCa: true }) : request;
 }
 
-/** Removes `ca.existing.host` if that host is gone. The CA's files are then looked for on this computer. */
-function withoutCaHost(file: ProfileFile, gone: readonly string[]): ProfileFile {
+/**
+ * Replaces `ca.existing.host` if that host is gone. kubeadm copies its CA to every host of a control plane. Any other CA's files
+ * are then looked for on this computer.
+ */
+function withoutCaHost(file: ProfileFile, gone: readonly string[], controlPlaneHost?: string): ProfileFile {
   if (file.ca?.existing === undefined) return file;
   const { host = '', ...existing } = file.ca.existing;
-  return gone.includes(host) ? { ...file, ca: { ...file.ca, existing } } : file;
+  if (!gone.includes(host)) return file;
+  return {
+    ...file,
+    ca: { ...file.ca, existing: { ...existing, ...(controlPlaneHost && { host: controlPlaneHost }) } },
+  };
 }
 
 async function prepareRequest(rescue: Rescue, { salvage, interrupted }: Rebuild): Promise<RestoreRequest> {

@@ -17,6 +17,7 @@ import { ClusterState } from '../../state/cluster.ts';
 import { readLostHosts } from '../../state/lost-hosts.ts';
 import { readUnappliedEdits } from '../../state/unapplied-edits.ts';
 import { releaseData } from '../snapshots/file/data-file.ts';
+import { CONTROL_PLANE_RESTORE } from '../snapshots/restore/control-plane.ts';
 import { convergeWithOffer } from '../snapshots/restore/offer-new-ca.ts';
 import { listNextSteps } from '../snapshots/restore/run.ts';
 import type { Rescue, RescueOptions } from './context.ts';
@@ -118,9 +119,11 @@ async function restoreSalvage(rescue: Rescue, { salvage, interrupted }: Rebuild,
     survivorRevision === undefined ? t`The data from ${survivor} is saved in:` : t`The newest data is in:`;
   const snapshotLines = [heading, `  ${file}`];
   if (outcome === 'declined') return { outcome, summary: [...summary, ...snapshotLines] };
+  // kubeadm adds the members of a control plane.
+  const hostsToAdd = plan.findings.some(({ id }) => id === CONTROL_PLANE_RESTORE) ? [] : gone;
   return {
     outcome: 'healthy',
-    summary: [...summary, ...listNextSteps(plan), ...snapshotLines, ...listFollowUps(rescue, gone)],
+    summary: [...summary, ...listNextSteps(plan), ...snapshotLines, ...listFollowUps(rescue, hostsToAdd)],
   };
 }
 

@@ -3,7 +3,7 @@
 ## Root runs a program as root only if no other account can replace it. All others, including those from a container,
 ## run under a temporary user id that owns nothing else. The variable `as` is set in that case.
 ## A caller may set `programs` to a folder that is searched first, and `needs_network` if the programs must reach a
-## running member, which rules out those from an image.
+## running member, which rules out those from an image. `only_pod` rules out those of the host.
 ## `find_tools` leaves the programs to run in `etcd`, `etcdctl` and `restore`, which is the one that restores snapshots.
 . ./root-only.sh
 . ./locate.sh
@@ -27,7 +27,7 @@ choose_tools() {
   ## `missing` holds the advice for the user in case the next step fails.
   missing='etcdctl is not installed there. Debian has it in the package etcd-client, Alpine in etcd-ctl'
   for place in "${programs:-/nonexistent}/etcd" "$(locate etcd)" /usr/local/bin/etcd /usr/bin/etcd; do
-    if [ -n "$place" ] && has "${place%/*}"; then tools=${place%/*}; break; fi
+    if [ -z "${only_pod-}" ] && [ -n "$place" ] && has "${place%/*}"; then tools=${place%/*}; break; fi
   done
   ## If the host has no programs, they come from the container whose etcd has the database in $1 open.
   for process in /proc/[0-9]*; do

@@ -1,4 +1,5 @@
 /** Checks that the hosts have etcdutl, which backups and restores need since etcd 3.6. */
+import { posix } from 'node:path';
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { compareVersions } from '../../etcd/versions.ts';
@@ -13,11 +14,14 @@ export const ETCDUTL_MISSING = 'etcdutl-missing';
 /** Since this version etcdctl restores no snapshots: only etcdutl does. */
 const FIRST_VERSION_NEEDING_ETCDUTL = '3.6.0';
 
+/** An etcd that was unpacked by hand has its tools in its own folder, which need not be on the PATH. */
+export const getEtcdutlBeside = (program: string): string => posix.join(posix.dirname(program), 'etcdutl');
+
 /**
  * Release archives and images include etcdutl. On Alpine it is an optional package that only later releases offer.
  * Whether another distribution's package includes it is known only once that is installed.
  */
-function lacksEtcdutl({ runtime, archive, version, needsPackage, facts }: HostView): boolean {
+function lacksEtcdutl({ runtime, archive, version, needsPackage, facts, binary }: HostView): boolean {
   const { manager, optional: getsEtcdutlPackage } = facts.package;
   const isPackageContentKnown = !needsPackage || manager === 'apk';
   return (
@@ -26,6 +30,7 @@ function lacksEtcdutl({ runtime, archive, version, needsPackage, facts }: HostVi
     version !== undefined &&
     compareVersions(version, FIRST_VERSION_NEEDING_ETCDUTL) >= 0 &&
     !facts.etcdutl &&
+    !facts.files[getEtcdutlBeside(binary)] &&
     !getsEtcdutlPackage &&
     isPackageContentKnown
   );

@@ -147,7 +147,8 @@ export const checkIdentity: Check = ({ input, profileArg, hosts }) =>
 
 /** Blocks a change of the cluster token. A member with data ignores it, so the profile would no longer be true. */
 export const checkToken: Check = ({ hosts, token }) => {
-  const started = hosts.filter(({ hasStarted }) => hasStarted);
+  // A restore changes the token, but not kubeadm's manifest.
+  const started = hosts.filter(({ hasStarted, isControlPlane }) => hasStarted && !isControlPlane);
   return [
     ...groupBy(started, ({ configuredVariables }) => configuredVariables?.ETCD_INITIAL_CLUSTER_TOKEN ?? token),
   ].map(

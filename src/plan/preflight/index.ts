@@ -47,6 +47,7 @@ import {
   checkKubeadmEtcd,
   checkKubeadmLayout,
   checkKubeadmMinimum,
+  checkKubeadmRestore,
   isCoveredByKubeadm,
 } from './kubeadm.ts';
 import { checkClocks, checkDiskSpace, checkFileSystems, checkMountPoints, checkWriteAccess } from './machine.ts';
@@ -114,6 +115,7 @@ const CHECKS: readonly Check[] = [
   checkOtherClusters,
   checkRunningClusters,
   unlessEmbedded(checkKubeadmEtcd),
+  checkKubeadmRestore,
   checkForeignEtcd,
   checkLeftoverData,
   unlessEmbedded(checkInstallation),

@@ -1,18 +1,19 @@
-/** Checks that concern kubeadm: its file layout, its minimum version of etcd, and an etcd that it runs already. */
+/** Checks that concern kubeadm: its file layout, its minimum version of etcd, an etcd that it runs already, and restores into that. */
 
 import { cleanLine } from '../../base/clean.ts';
 import { formatList } from '../../base/format.ts';
 import { groupBy } from '../../base/group.ts';
 import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
+import { formatRetry } from '../../base/suggested-command.ts';
 import { parseFlagVariables } from '../../etcd/setting.ts';
 import { compareVersions, KUBEADM_MINIMUM } from '../../etcd/versions.ts';
 import { listConsumerKinds } from '../../profile/consumers.ts';
-import { isRenewal } from '../allowed.ts';
+import { isRenewal, isRestore } from '../allowed.ts';
 import type { PreflightFinding } from '../finding.ts';
 import { note, stop, warn } from '../finding.ts';
 import { getServiceName } from '../foreign-etcd.ts';
-import type { ClusterView, HostView } from '../view.ts';
+import { type ClusterView, type HostView, inspectChain } from '../view.ts';
 import type { Check } from './check.ts';
 
 /** Blocks the plan if the intermediate CA's certificate would overwrite that of its parent CA on a member's host. */
@@ -101,6 +102,7 @@ function findKubeadmMember({ input }: ClusterView, view: HostView): Record<strin
   if (
     view.originalSetup !== undefined ||
     view.isControlPlane ||
+    (view.isReturningHost && isRestore(input)) ||
     view.configuredCluster !== undefined ||
     input.state.issued[`${view.name}/server`] !== undefined
   )
@@ -158,4 +160,65 @@ export const checkKubeadmEtcd: Check = (cluster) => {
         : [t`For a separate cluster, choose other hosts.`]),
     ],
   });
+};
+
+/** Whether the host trusts only CAs that this cluster neither has nor had, as after another `kubeadm init`. */
+function hasOtherCa({ input, cas, formerCas }: ClusterView, { facts, layout }: HostView): boolean {
+  const known = [...(cas.client ?? []), ...formerCas].map(({ fingerprint }) => fingerprint);
+  const trusted = inspectChain(input, facts.files[layout.trust.client]?.content ?? '');
+  return trusted.length > 0 && trusted.every(({ fingerprint }) => !known.includes(fingerprint));
+}
+
+/** Whether the host's manifest would start the member that a restore makes from the profile. */
+const fitsProfile = ({ name, member, layout, configuredVariables: flags = {} }: HostView): boolean =>
+  flags.ETCD_NAME === name &&
+  flags.ETCD_DATA_DIR === layout.dataDir &&
+  flags.ETCD_WAL_DIR === layout.walDir &&
+  flags.ETCD_INITIAL_ADVERTISE_PEER_URLS === member.peerUrl;
+
+/**
+ * Guard: a restore replaces the data of kubeadm's pod only if that pod is this cluster's. On a control plane it writes no
+ * manifest, so each host needs one that starts the restored member.
+ */
+export const checkKubeadmRestore: Check = (cluster) => {
+  const { input, hosts, profileArg, command } = cluster;
+  if (!isRestore(input)) return [];
+  const pods = hosts.filter(({ runtime, configuredCluster }) => runtime.usesKubelet && configuredCluster === undefined);
+  const strangers = pods.filter((view) => view.isReturningHost && hasOtherCa(cluster, view));
+  const [stranger] = strangers;
+  if (stranger !== undefined)
+    return stop('other-control-plane', strangers, {
+      what: t`etcd on ${formatList(strangers)} has another CA than ${input.profile.name}, so it belongs to another cluster.`,
+      why: t`Each "kubeadm init" creates a new cluster.`,
+      remedy: [
+        t`To replace its data anyway, adopt it under a new name, and restore into that profile with --other-cluster:`,
+        `etcd-wizard adopt ${quote(`${stranger.facts.user}@${stranger.host.ssh.host ?? stranger.host.address}`)}`,
+      ],
+    });
+  if (!hosts.some(({ isControlPlane }) => isControlPlane)) return [];
+  const missing = pods.filter(({ isControlPlane, configuredVariables }) => !isControlPlane || !configuredVariables);
+  const different = pods.filter((view) => !missing.includes(view) && !fitsProfile(view));
+  const edit = `etcd-wizard profile edit ${profileArg}`;
+  return [
+    missing.length > 0 &&
+      stop('kubeadm-manifest-missing', missing, {
+        what: t`kubeadm’s etcd manifest is missing on ${formatList(missing)}.`,
+        why: t`kubeadm writes it when a host joins the control plane.`,
+        remedy: [
+          t`If you have moved it, put it back at ${missing[0]?.layout.confFile}.`,
+          ...(command.startsWith('etcd-wizard rescue ')
+            ? [
+                t`Otherwise leave the host out, and run "kubeadm join" on it afterward:`,
+                formatRetry(command, { '--without': missing.map(({ name }) => name) }),
+              ]
+            : [t`Otherwise remove the host from the profile, and run "kubeadm join" on it after the restore:`, edit]),
+        ],
+      }),
+    different.length > 0 &&
+      stop('kubeadm-manifest-differs', different, {
+        what: t`kubeadm’s etcd manifest on ${formatList(different)} has another name, peer address or data directory than the profile.`,
+        why: t`A restore does not change that manifest, so etcd would not start with the restored data.`,
+        remedy: [t`Correct ${different[0]?.layout.confFile} on the host, or the profile:`, edit],
+      }),
+  ];
 };

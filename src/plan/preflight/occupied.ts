@@ -182,6 +182,8 @@ export const checkConflictingFiles: Check = (cluster) => {
     const { name, hasClusterFiles, hasFormerFiles, facts, layout, configuredCluster, takeOver: isTakenOver } = view;
     // The wizard wrote the files of such a host: for this cluster, under an earlier CA, or for another cluster.
     if (hasClusterFiles || hasFormerFiles || configuredCluster !== undefined) return [];
+    // An adopted pod already has its files at these paths.
+    if (view.isReturningHost && view.runtime.usesKubelet) return [];
     const ourPaths = [
       layout.confFile,
       layout.unitFile ?? '',

@@ -38,10 +38,10 @@ export const checkInstallation: Check = ({ input: { profile }, hosts }) => {
   );
   const missing =
     install === 'present' ? hostsWithBinary.filter((view) => !view.facts.etcd && !broken.includes(view)) : [];
-  // Versions of archives have a check of their own.
+  // Versions of archives have a check of their own, and kubeadm chooses that of a control plane.
   const hostsWithOtherVersion = hosts.filter(
-    ({ archive, version }) =>
-      !archive && wantedVersion !== undefined && version !== undefined && version !== wantedVersion,
+    ({ archive, version, isControlPlane }) =>
+      !archive && !isControlPlane && wantedVersion !== undefined && version !== undefined && version !== wantedVersion,
   );
   return [
     ...broken.map(({ name, goArch, facts }) =>

@@ -14,6 +14,7 @@ import {
 } from '../../etcd/next-start/compare.ts';
 import { describeNextStart, describeRunning, type ExpectedStart, listValues } from '../../etcd/next-start/describe.ts';
 import type { HostTexts } from '../../runtimes/types.ts';
+import { isRestore } from '../allowed.ts';
 import { getPresentVersion } from '../archive-actions.ts';
 import { wasStarted } from '../first-start.ts';
 import { renderMemberFiles } from '../member-files.ts';
@@ -71,6 +72,8 @@ function listExpectations(cluster: ClusterView, view: HostView, start: PlannedSt
   const runningVersion = observed?.versions?.[view.name] ?? getPresentVersion(view);
   const acceptable: ExpectedStart[] = [...intended];
   if (originalSetup) acceptable.push({ settings: originalSetup.settings });
+  // kubeadm's manifest is the intended state, and after a restore's stop there is no process to compare it with.
+  if (view.isControlPlane && isRestore(cluster.input)) acceptable.push(describeStartWith(view, presentFiles) ?? {});
   if (start.isUpgradePlanned) acceptable.push({ version: view.version });
   if (process === undefined) {
     // A stopped member may start with any version that another member runs. If those are unknown, only with its own.

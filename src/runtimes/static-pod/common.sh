@@ -21,7 +21,8 @@ is_api_down() {
 ## The manifest moves to `$waiting`. If a file is there already, that file stays and the active manifest is deleted.
 # A waiting manifest is newer than the active one.
 out() {
-  [ -e "$manifest" ] || return 0
+  # An interrupted run may have moved the manifest and left etcd running.
+  [ -e "$manifest" ] || [ -e "$waiting" ] || return 0
   # The member of another tool has no waiting place yet.
   # shellcheck disable=SC2174 # Only the last folder has to be private.
   mkdir -p -m 700 -- "${waiting%/*}"

@@ -55,6 +55,8 @@ export function checkStorageVersion(
  */
 function listProfileChanges(cluster: ClusterView, version: string): string[] {
   const { hosts, input, profileArg } = cluster;
+  if (hosts.some(({ isControlPlane }) => isControlPlane))
+    return [t`On each host, set the image in ${hosts[0]?.layout.confFile} to etcd ${version} or later.`];
   const advice = adviseSystemUpgrade(toUpgradeTarget(cluster));
   if (advice !== undefined) return [advice];
   const edit = `etcd-wizard profile edit ${profileArg}`;

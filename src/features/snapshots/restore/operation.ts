@@ -3,6 +3,7 @@
  * which an interrupted restore is resumed. plan.ts arranges the steps.
  */
 
+import { posix } from 'node:path';
 import { t } from '../../../base/language.ts';
 import { quote } from '../../../base/quote.ts';
 import { getTransport } from '../../../engine/apply/context.ts';
@@ -14,8 +15,10 @@ import { formatMoment } from '../../../etcd/snapshot-file.ts';
 import type { RestoreRecord } from '../../../plan/controller-state.ts';
 import type { ActionOf, Plan } from '../../../plan/types.ts';
 import type { Difference } from '../../../profile/differences.ts';
+import { parseImageVersion } from '../../../profile/names.ts';
 import { isAddress, isDataFolder, ownFields } from '../../../profile/owned-fields.ts';
 import { getLayout } from '../../../runtimes/index.ts';
+import { getEtcdImage } from '../../../runtimes/static-pod/manifest.ts';
 import { forgetHighestRevision } from '../../../state/highest-revision.ts';
 import { forgetImportedKey } from '../../../state/kits.ts';
 import { recordLostHosts } from '../../../state/lost-hosts.ts';
@@ -32,6 +35,8 @@ export interface RestoreRequest extends RestoreInput, RestoreRecord, Upload {
   programKeys?: ProgramKeys;
   /** The hexadecimal IDs of the members in the snapshot. */
   memberIds: string[];
+  /** The versions of etcd that the hosts ran last. */
+  versions?: string[];
 }
 
 /** etcd raises its alarm before the database has quite reached the quota. */
@@ -57,10 +62,19 @@ function changesUser(edit: Difference): boolean {
   return isRemoval || ownFields('certificates.clients.*.access')(edit);
 }
 
+/** Whether the edit names another source of the same etcd, which a host needs if it cannot pull the former image. */
+const isSameRelease = (edit: Difference, { versions = [] }: RestoreRequest): boolean =>
+  ownFields('etcd.image')(edit) && versions.includes(parseImageVersion(String(edit.to)) ?? '');
+
 export const createRestore = (restore: RestoreRequest): Operation => ({
   command: restore.command,
   // The profile edits that a restore applies. All others wait for a replay.
-  owns: (edit) => isAddress(edit) || isDataFolder(edit) || changesUser(edit) || isNeededQuota(edit, restore.bytes),
+  owns: (edit) =>
+    isAddress(edit) ||
+    isDataFolder(edit) ||
+    changesUser(edit) ||
+    isNeededQuota(edit, restore.bytes) ||
+    isSameRelease(edit, restore),
   allowed: {
     newToken: restore.token,
     // If the snapshot has etcd users that limit clients and the profile has no such limits, they are removed.
@@ -143,10 +157,14 @@ async function restoreData(
     context.emit({ type: 'waiting', host, reason: t`${formatBytes(sent)} of ${formatBytes(bytes)} sent` });
   };
   const { init } = getTransport(context, host);
-  const { dataDir } = getLayout(context.profile, { name: host, init });
-  const { image = '' } = context.profile.etcd;
-  // The script uses `profile_image` to find etcd's container image on a host without a manifest.
-  await runScript(context, host, `profile_image=${quote(image)}\n${RESTORE_DATA}`, {
+  const { dataDir, kind } = getLayout(context.profile, { name: host, init });
+  const { image = getEtcdImage(context.plan.resolved.versions[host] ?? ''), program } = context.profile.etcd;
+  // Tells find-tools.sh where the member's own etcd is.
+  const source =
+    kind === 'static-pod'
+      ? `only_pod=yes profile_image=${quote(image)}`
+      : `programs=${quote(program ? posix.dirname(program) : '')}`;
+  await runScript(context, host, `${source}\n${RESTORE_DATA}`, {
     args: [folder, token, checksum, String(Math.ceil(bytes / 1024)), dataDir, ...flags],
     input: () => readUpload(upload, report),
     timeoutMs: RESTORE_MS,
@@ -158,10 +176,10 @@ async function restoreData(
 
 const placeData = (
   context: ApplyContext,
-  { host, folder, dataDir, walDir = '' }: ActionOf<'snapshot-place'>,
+  { host, folder, dataDir, walDir = '', owner }: ActionOf<'snapshot-place'>,
 ): Promise<void> =>
   runScript(context, host, PLACE_DATA, {
-    args: [folder, dataDir, walDir],
+    args: [folder, dataDir, walDir, ...(owner ? [owner] : [])],
     timeoutMs: MOVE_MS,
     step: t`swap in the new data`,
     what: t`the new data could not be moved to ${dataDir}`,

@@ -28,6 +28,7 @@ import { getRestoredMark, getRestoreFolder } from '../../../runtimes/layout.ts';
 import type { LostHost } from '../../../state/lost-hosts.ts';
 import { checkRevocations, type SnapshotRevocations } from './check-revocations.ts';
 import { checkStorageVersion } from './check-version.ts';
+import { noteControlPlane } from './control-plane.ts';
 
 /** Steps that run before the members stop. They leave a running member alone, and provide etcd's tools for the restore. */
 const BEFORE_STOP: readonly ActionKind[] = ['install-package', 'send-archive', 'switch-etcd', 'ensure-user'];
@@ -76,6 +77,7 @@ export const planRestore = (restore: RestoreInput): OperationPlan => ({
   check: (cluster) => [
     checkStorageVersion(cluster, restore.storageVersion, restore.command),
     describeRestore(cluster, restore),
+    noteControlPlane(cluster, restore),
     warnOfSecondCluster(restore),
     warnOfWiderRights(cluster),
     warnOfSignatures(cluster, restore),
@@ -107,7 +109,9 @@ function arrange(cluster: ClusterView, restore: RestoreInput, actions: Action[])
         ];
       if (action.kind === 'move-aside') return [moveBeside(action, stamp)];
       // The new data goes in place after the old is moved aside, and before the new configuration, which marks the swap as done.
-      return action.kind === 'files' ? [...planDataSwap(view), action] : [action];
+      // A control plane gets no configuration, so it may have only a start.
+      const next = actions.find(({ host, kind }) => host === view.name && (kind === 'files' || kind === 'start'));
+      return action === next ? [...planDataSwap(view), action] : [action];
     }),
   ];
 }
@@ -153,9 +157,11 @@ function planUploadAndRestore(cluster: ClusterView, view: HostView, restore: Res
 const listHostsWithoutBump = ({ hosts }: ClusterView): HostView[] =>
   hosts.filter(({ version = '' }) => !canBumpRevision(version));
 
-function planDataSwap({ name, layout }: HostView): Action[] {
+function planDataSwap({ name, layout, facts, isControlPlane }: HostView): Action[] {
   const folder = getRestoreFolder(layout);
   const { dataDir, walDir } = layout;
+  // kubeadm's pod runs as root, unless its data has another owner.
+  const { owner = 'root', group = 'root' } = facts.dataDirs[dataDir] ?? {};
   return planAction('snapshot-place', name, {
     title: t`move the new data to ${dataDir}`,
     why: t`The member starts with this data.`,
@@ -163,6 +169,7 @@ function planDataSwap({ name, layout }: HostView): Action[] {
     folder,
     dataDir,
     ...(walDir !== undefined && { walDir }),
+    ...(isControlPlane && { owner: owner === 'UNKNOWN' || group === 'UNKNOWN' ? 'root:root' : `${owner}:${group}` }),
   });
 }
 

@@ -23,7 +23,8 @@ there=$(free .)
 # The file, the data that is made from it, and its new log.
 needed=$((size * 2 + 131072))
 [ "${there:-0}" -gt "$needed" ] || fail "$((needed / 1024)) MiB are needed in ${work%/*} beside the present data, and $((${there:-0} / 1024)) MiB are free"
-find_tools "$data" || fail "$missing"
+# An etcd on a pod's host may be any release, so it comes last.
+find_tools "$data" || { only_pod=; find_tools "$data"; } || fail "$missing"
 ## `box` is the program's working folder.
 mkdir box && cat >box/file.db || fail 'the snapshot could not be stored'
 is=$(sha256sum <box/file.db); [ "${is%% *}" = "$sum" ] || fail 'the snapshot did not arrive whole'

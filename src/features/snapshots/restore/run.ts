@@ -40,6 +40,7 @@ import { type DataFile, getFileName, getOrigin, releaseData, withData } from '..
 import { askCluster, assertOwnData } from '../file/own-data.ts';
 import { inspectSnapshotFile, readSnapshotFile } from '../file/read.ts';
 import { formatRestoreCommand, type RestoreConsents } from './command-line.ts';
+import { CONTROL_PLANE_RESTORE } from './control-plane.ts';
 import { type RestoreRun, withChosenCa } from './new-ca.ts';
 import { convergeWithOffer } from './offer-new-ca.ts';
 import { createRestore, type RestoreRequest } from './operation.ts';
@@ -188,6 +189,7 @@ export async function prepareRestore(
     data: file,
     bytes: snapshot.bytes,
     memberIds: snapshot.members.map(({ id }) => id),
+    versions: Object.values(known.resolved?.versions ?? {}),
     ...prepared,
     revision: snapshot.revision,
     point,
@@ -288,5 +290,7 @@ export function listNextSteps({ actions, findings }: Plan): string[] {
     lines.push(
       t`Any data that a host had is next to the new data, in a directory with ".before-" in its name. Delete it when you no longer need it.`,
     );
-  return [...lines, ...(findings.find(({ id }) => id === 'revision-repeats')?.remedy ?? [])];
+  const restarts =
+    findings.find(({ id }) => id === CONTROL_PLANE_RESTORE) ?? findings.find(({ id }) => id === 'revision-repeats');
+  return [...lines, ...(restarts?.remedy ?? [])];
 }

@@ -20,6 +20,7 @@ async function restore(transport: Transport, bytes = 0): Promise<string[]> {
   const reasons: string[] = [];
   const context: Partial<ApplyContext> = {
     profile: profileOf(),
+    plan: { cluster: 'homelab', state: 'stopped', findings: [], actions: [], resolved: { token: '', versions: {} } },
     transports: new Map([['pi1', transport]]),
     touched: new Set(),
     emit: (event) => void (event.type === 'waiting' && reasons.push(event.reason)),

@@ -173,6 +173,13 @@ key=/etc/etcd/ssl/client-key.pem
       for (const facts of world.input.facts) facts.etcdutl = true;
       expect(find()).toBeUndefined();
     });
+
+    it('which counts beside an etcd that is not on the PATH', () => {
+      const world = newWorld({ snapshots, etcd: { install: 'present', program: '/opt/etcd/etcd' } });
+      for (const facts of world.input.facts) facts.etcd = { path: '/opt/etcd/etcd', version: '3.6.11' };
+      factsOf(world, 'pi2').files['/opt/etcd/etcdutl'] = rootFile('/opt/etcd/etcdutl');
+      expect(plan(world).findings.find(({ id }) => id === 'etcdutl-missing')?.hosts).toEqual(['pi1', 'pi3']);
+    });
   });
 
   describe('with copies elsewhere', () => {
