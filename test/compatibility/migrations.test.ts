@@ -99,6 +99,13 @@ describe('an unnumbered folder that needs every step', () => {
     ]);
   });
 
+  it('continues a rescue with its latest snapshot', async () => {
+    // By their names, the earlier ones come before and after it.
+    for (const host of ['pi0', 'pi2'])
+      writeFileSync(join(folder, `rescued/homelab-${host}-20261231T100000Z-r9-3c5215cb2fb7.db`), '');
+    expect((await readAll()).restore?.rescue).toMatchObject({ survivor: 'pi1', file: SNAPSHOT });
+  });
+
   // Each of the two files is written, given its mode and synced, and then its folder is synced.
   it.each([1, 2, 3, 4, 5, 6, 7, 8])('loses nothing if the disk fails at call %i of the migration', async (call) => {
     const before = await readAll();
@@ -159,7 +166,8 @@ it('an unfinished removal continues without the flag that it ignored', async () 
 describe('a newer format', () => {
   async function expectRefused(command: string): Promise<void> {
     const before = readFiles(home.path);
-    const { code, stdout, stderr } = await home.run([...command.split(' '), '--yes'], { env });
+    const words = command.split(' ').map((word) => (word === 'PACK' ? join(release, 'homelab.etcd-wizard') : word));
+    const { code, stdout, stderr } = await home.run([...words, '--yes'], { env });
     expect(stdout + stderr).toContain('newer version');
     expect(code).not.toBe(0);
     expect(readFiles(home.path)).toEqual(before);
@@ -191,7 +199,7 @@ describe('a newer format', () => {
       'profile pull homelab',
       'profile delete homelab',
       'profile export homelab copy --with-state',
-      `profile import ${join(release, 'homelab.etcd-wizard')}`,
+      'profile import PACK',
     ])('is refused by %s, and nothing is written', expectRefused);
 
     it('leaves the other clusters usable', async () => {

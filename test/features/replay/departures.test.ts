@@ -9,6 +9,7 @@ import { variant } from '../../support/variants.ts';
 
 const cluster = new FakeCluster('built');
 const LIST = '/etc/etcd/revoked.crl';
+const CONF = '/etc/etcd/etcd.conf';
 const K3S = '/etc/rancher/k3s/etcd/client.pem';
 const RESTART = '"kind":"restart"';
 
@@ -133,6 +134,21 @@ variant('restarts the members of an older cluster while the one that leaves stil
   expect(output).not.toContain('"restart-outage"');
   expect(listRevoked('pi1')).toEqual(serials);
   await expectNothingToDo();
+});
+
+it('gives the peer port a list when a member leaves a cluster that has one only for clients', async () => {
+  const readConf = (name: Name) => cluster.hosts[name].files.get(CONF) ?? expect.fail();
+  for (const name of ['pi1', 'pi2', 'pi3'] as const)
+    cluster.hosts[name].files.set(CONF, {
+      ...readConf(name),
+      text: readConf(name).text?.replace(/^ETCD_PEER_CRL.*\n/m, ''),
+    });
+  const { token = '', versions = {} } = (await cluster.state.read()).resolved ?? {};
+  await cluster.state.saveResolved({ token, versions, revocationPorts: ['client'] });
+  cluster.refresh();
+  await expectNothingToDo();
+  await run('member remove lab pi3', 0, RESTART);
+  for (const name of ['pi1', 'pi2'] as const) expect(readConf(name).text).toMatch(/^ETCD_PEER_CRL_FILE=/m);
 });
 
 it('leaves the revocation to a replay if the restarts would cost an older cluster its quorum', async () => {
