@@ -6,7 +6,7 @@ import { Recording } from './recording.ts';
 const FIXED_VALUE = /^[a-z]+([-:][a-z]+)*$/i;
 
 /** Depends on timing, on the user, or on what the doctor learns. */
-const VARYING = /^harmless\[\]|^<waiting>|remarks\[\]|\.obstacle|\.under/;
+const VARYING = /^harmless\[\]|^<waiting>|remarks\[\]|\.obstacle|\.under|\.fastestMs/;
 
 /** `members[].latencyMs: number`, `members[].role: string`, and for fixed values `members[].role = leader`. */
 function fieldsOf(value: unknown, path = ''): string[] {

@@ -85,7 +85,7 @@ it('a pack of 1.1.0 keeps its hosts, its keys and its unfinished change of membe
   expect(JSON.parse(read(state, 'homelab/operations.json'))).toMatchObject([{ kind: 'members', members: ['pi4'] }]);
 });
 
-it.each([...variants('9c78cbe7', 'f9a41ad6', '53b894f8', '27814d65'), 'f07bf974'])(
+it.each([...variants('9c78cbe7', 'f9a41ad6', '53b894f8', '27814d65', 'f07bf974'), 'b2427efa'])(
   'a pack of %s keeps its settings, its unfinished change of CAs and its last record',
   async (commit) => {
     await expectImported(commit, 'rotate-ca', ['next-ca-key.pem', 'next-peer-ca-key.pem']);

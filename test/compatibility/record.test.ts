@@ -1,4 +1,4 @@
-/** The members' record, format 1, as 1.2.0 to 1.7.0 wrote it on a host and noted it in the state folder. */
+/** The members' record, format 1, as 1.2.0 to 2.0.0 wrote it on a host and noted it in the state folder. */
 import { readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -13,6 +13,7 @@ describe.each([
   ['27814d65', 'rotate-ca'],
   ['cb621e9b', 'member-add'],
   ['f07bf974', 'rotate-ca'],
+  ['b2427efa', 'rotate-ca'],
 ])('of release %s', (commit, folder) => {
   const release = join(import.meta.dirname, `state-${commit}`);
   const read = (path: string) => readFileSync(join(release, path), 'utf8');

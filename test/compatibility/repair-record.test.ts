@@ -16,6 +16,8 @@ it.each([
   ['a client', 'cb621e9b', 'repair-20270104-194106.json'],
   ['members', 'f07bf974', 'repair-20270105-213933.json'],
   ['a client', 'f07bf974', 'repair-20270105-214011.json'],
+  ['members', 'b2427efa', 'repair-20270110-050003.json'],
+  ['a client', 'b2427efa', 'repair-20270110-050029.json'],
 ])('the record of a repair of %s by %s keeps every field', async (_, commit, name) => {
   const released = join(import.meta.dirname, `state-${commit}`, name);
   home.clear();

@@ -6,11 +6,15 @@ import { planCluster } from '../../src/plan/plan.ts';
 import { listUnfinished } from '../../src/plan/unfinished.ts';
 import { readBeforeRestart } from '../../src/state/before-restart.ts';
 import { ClusterState } from '../../src/state/cluster.ts';
+import { readHighestRevision } from '../../src/state/highest-revision.ts';
 import { healthyWorld } from '../plan/fixtures.ts';
 
 const release = join(import.meta.dirname, 'state-34db9607');
 const version1 = join(import.meta.dirname, 'state-cf997bfa');
 const version16 = join(import.meta.dirname, 'state-cb621e9b');
+const version2 = join(import.meta.dirname, 'state-b2427efa');
+
+const readJson = (...path: string[]) => JSON.parse(readFileSync(join(...path), 'utf8'));
 
 it.each([
   ['restore', 'etcd-wizard snapshot restore homelab /home/pi/saved.db --over homelab'],
@@ -47,6 +51,25 @@ it('a restore that 1.7.0 did not finish keeps its snapshot, its token and its co
   expect(listUnfinished(state, 'homelab')).toMatchObject([{ command }]);
 });
 
+it.each([
+  ['restore', 'etcd-wizard snapshot restore homelab /home/pi/saved.db --over homelab'],
+  ['rescue', 'etcd-wizard rescue homelab --without pi2 --without pi3'],
+])('a %s that 2.0.0 did not finish keeps its whole record and its command', async (folder, command) => {
+  const state = await new ClusterState(version2, folder).read();
+  expect(state.restore).toMatchObject(readJson(version2, folder, 'cluster.json').restore);
+  expect(listUnfinished(state, 'homelab')).toMatchObject([{ command }]);
+});
+
+it('a reboot that 2.0.0 did not finish keeps the boot ids from before it', async () => {
+  const operations = await new ClusterState(version2, 'rescue').operations.read();
+  expect(operations).toMatchObject(readJson(version2, 'rescue/operations.json'));
+});
+
+it('the highest revision that 2.0.0 saw is kept', async () => {
+  const highest = await readHighestRevision(new ClusterState(version2, 'rotate-ca'));
+  expect(highest).toMatchObject(readJson(version2, 'rotate-ca/highest-revision.json'));
+});
+
 it('an unfinished change of CAs goes on in its phase, in which the new ones sign', async () => {
   const { cas } = new ClusterState(release, 'rotate-ca');
   const read = (name: string) => readFileSync(join(release, 'rotate-ca', name), 'utf8');
@@ -76,7 +99,7 @@ it('two members that 1.6.0 did not finish adding keep their command, and the rev
   expect(await readBeforeRestart(state)).toEqual({ clusterId: '12683379484459475193', revision: 9 });
 });
 
-it.each(['9c78cbe7', 'f9a41ad6', '53b894f8', '27814d65', 'f07bf974'])(
+it.each(['9c78cbe7', 'f9a41ad6', '53b894f8', '27814d65', 'f07bf974', 'b2427efa'])(
   'a change of CAs that %s left in its second phase signs with the new ones',
   async (commit) => {
     const root = join(import.meta.dirname, `state-${commit}`);

@@ -19,6 +19,7 @@ await testChanges({
   // rescue-guards.test.ts has its rescues.
   '53b894f8': [ROTATE_CA, RESTORE, UNINSTALL],
   '27814d65': [ROTATE_CA, RESTORE, UNINSTALL],
-  cb621e9b: [RESTORE, UNINSTALL],
+  cb621e9b: [ROTATE_CA, RESTORE, UNINSTALL],
   f07bf974: [{ command: REPLACE, killedAt: 10, named: REPLACE }, RESTORE, ROTATE_CA],
+  b2427efa: [RESTORE],
 });

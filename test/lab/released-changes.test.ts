@@ -12,5 +12,5 @@ await testChanges({
     },
   ],
   cf997bfa: [RESTORE],
-  cb621e9b: [ROTATE_CA],
+  b2427efa: [ROTATE_CA],
 });

@@ -4,9 +4,10 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { JsonOutput } from '../compatibility/json-output.ts';
 import { Lab } from './lab.ts';
+import { askMember } from './neglect.ts';
 
 const release = join(import.meta.dirname, '../compatibility/state-616d8f1');
-const output = new JsonOutput('output-cb621e9b/lab-output.ndjson');
+const output = new JsonOutput('output-b2427efa/lab-output.ndjson');
 const hosts = { attic: 'attic1', corporate: 'desk1' };
 
 let lab: Lab;
@@ -37,6 +38,15 @@ it.each([
 ])('%s', async (command) => {
   const { code, stdout } = await lab.run([...command.split(' '), '--json']);
   output.check(command, code, stdout);
+});
+
+it('keys keeps its released fields', async () => {
+  for (const key of ['app/a', 'top']) await askMember(lab.host(0), `put ${key} value`);
+  for (const command of ['keys attic.yaml', 'keys attic.yaml --key top']) {
+    const { code, stdout } = await lab.run([...command.split(' '), '--json']);
+    // The value is the stored one, so no field says whether it is.
+    output.check(command, code, stdout, { fields: ['exact: boolean', 'redacted: boolean'] });
+  }
 });
 
 it('replay keeps the CA that an interrupted run of the released version created', async () => {

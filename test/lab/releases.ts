@@ -14,6 +14,7 @@ export const VERSION_1_4 = '53b894f8';
 export const VERSION_1_5 = '27814d65';
 export const VERSION_1_6 = 'cb621e9b';
 export const VERSION_1_7 = 'f07bf974';
+export const VERSION_2_0 = 'b2427efa';
 
 export const RELEASES = [
   '616d8f1',
@@ -27,6 +28,7 @@ export const RELEASES = [
   VERSION_1_5,
   VERSION_1_6,
   VERSION_1_7,
+  VERSION_2_0,
 ] as const;
 export type ReleaseCommit = (typeof RELEASES)[number];
 
