@@ -244,7 +244,7 @@ interface Start {
 export interface Reboot {
   /** The boot that ends. The host is back once it has another one. */
   bootId: string;
-  /** How long the host may take to return. */
+  /** How long a program may block the shutdown, and how long the host may then take to return. */
   timeoutMs: number;
 }
 

@@ -3,6 +3,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { etcdBinaries } from '../setup/etcd.ts';
 import { type Result, waitFor } from '../setup/process.ts';
 import type { Host } from './host.ts';
+import { errorOf } from './interruption.ts';
 import { Lab } from './lab.ts';
 import { moveIn } from './own-computer.ts';
 
@@ -185,4 +186,65 @@ describe.each(['systemd', 'openrc'] as const)('a rolling reboot under %s', (init
       expect([firmware.reboots.length, firmware.reboots.at(-1)]).toEqual([3, name]);
     },
   );
+});
+
+describe('a reboot during an update', () => {
+  let lab: Lab;
+  const firmware = new Firmware();
+
+  /** The lock is logind's own, but its holder is a fake of APT. It ends with `systemctl stop lock-MODE`. */
+  async function holdLock(host: Host, mode: 'block' | 'delay'): Promise<void> {
+    const inhibit = `systemd-inhibit --what=shutdown --mode=${mode} --who='APT "é" ${mode}' --why=updating`;
+    await host.sh(`systemd-run --unit=lock-${mode} ${inhibit} sleep infinity`);
+    await waitFor('the lock', async () => (await host.sh('systemd-inhibit --list')).includes(mode), 60_000);
+  }
+
+  beforeAll(async () => {
+    lab = await Lab.start({ release: ['bookworm', 'trixie', 'bookworm'], etcd: '3.5' });
+    expectCode(await lab.run(['profile', 'import', await lab.controller.profile(), '--yes']), 0);
+    expectCode(await lab.run(['replay', 'homelab', '--yes']), 0);
+    for (const host of lab.hosts) void firmware.watch(host);
+  }, TEST_MS);
+  beforeEach(() => {
+    firmware.reboots.length = 0;
+  });
+  afterAll(async () => {
+    firmware.stop();
+    await lab?.stop();
+  });
+
+  it.each([
+    [252, 0],
+    [257, 1],
+  ])(
+    'waits for a blocking lock of systemd %i, but not for a delaying one',
+    { timeout: TEST_MS },
+    async (version, index) => {
+      const host = lab.host(index);
+      expect(await host.sh('systemctl --version')).toContain(`systemd ${version}`);
+      await holdLock(host, 'delay');
+      await holdLock(host, 'block');
+      const refused = await lab.run([...REBOOT, host.name, '--timeout', '2']);
+      expectCode(refused, 1);
+      expect(errorOf(refused)).toMatchObject({ code: 'locked', why: expect.stringContaining('APT "é" block') });
+      expect(refused.stdout).not.toContain('delay');
+
+      const reboot = lab.controller.start([...REBOOT, host.name]);
+      let output = '';
+      reboot.child.stdout?.on('data', (chunk) => {
+        output += chunk;
+      });
+      await waitFor('the wait', async () => output.includes('APT'), 120_000);
+      expect(firmware.reboots).toEqual([]);
+      await host.sh('systemctl stop lock-block');
+      expectCode(await reboot.done, 0);
+      expect(firmware.reboots).toEqual([host.name]);
+    },
+  );
+
+  it('reboots a host without D-Bus and logind', { timeout: TEST_MS }, async () => {
+    await lab.host(2).sh('systemctl mask --runtime --now systemd-logind.service dbus.socket dbus.service');
+    expectCode(await lab.run([...REBOOT, 'pi3']), 0);
+    expect(firmware.reboots).toEqual(['pi3']);
+  });
 });

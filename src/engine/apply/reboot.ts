@@ -1,14 +1,12 @@
 /**
  * Restarts a member by rebooting its host. Only `startService` in `start.ts` calls this, so a reboot passes the same
- * checks before and after as every other restart.
+ * checks before and after as every other restart. `prepare-reboot.ts` has the further ones that come before it.
  */
 
 import { asWizardError, WizardError } from '../../base/errors.ts';
 import { formatDuration } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { letHostsSettle } from '../../base/parallel.ts';
-import { transferLeadership } from '../../health/change.ts';
-import { type ClusterTarget, sampleCluster } from '../../health/wait.ts';
 import { BOOT_ID_FILE, parseBootId } from '../../hosts/boot-id.ts';
 import type { Transport } from '../../hosts/transport.ts';
 import type { StartAction } from '../../plan/rounds.ts';
@@ -36,27 +34,14 @@ export async function rebootHost(
   context: ApplyContext,
   { host, commands }: StartAction,
   reboot: Reboot,
-  target: ClusterTarget,
 ): Promise<void> {
   const lock = context.locks?.find((each) => each.host === host);
   // Guard: the sandbox runs on this computer without locks, and must never reboot it.
   if (lock === undefined) throw new WizardError('bug', t`${host} is not locked, so it is not rebooted.`);
-  await handOverLeadership(context, host, target);
   await sendReboot(context, host, commands.join(' && '));
   await lock.keepAcrossBoot((transport) => waitForBoot(context, transport, reboot));
   // The host may be the jump host of the others.
   for (const other of context.transports.values()) if (other.isClosed) await other.reopen?.({ mayPrompt: true });
-}
-
-/** Prefers a member that this run has restarted already, so that the leadership moves only once. */
-async function handOverLeadership({ started, emit, signal }: ApplyContext, host: string, target: ClusterTarget) {
-  const { members } = await sampleCluster(target);
-  const from = members.find(({ name, role }) => name === host && role === 'leader')?.sample.memberId;
-  const followers = members.filter(({ role, sample }) => role === 'follower' && sample.quorumRead);
-  const successor = followers.find(({ name }) => started?.has(name)) ?? followers[0];
-  if (from === undefined || successor?.sample.memberId === undefined) return;
-  emit({ type: 'waiting', host, reason: t`handing over its leadership to ${successor.name}` });
-  await transferLeadership(target, { from, to: successor.sample.memberId }, signal);
 }
 
 const isConnectionLost = ({ code }: WizardError): boolean => code === 'connect' || code === 'timeout';
@@ -64,6 +49,8 @@ const isConnectionLost = ({ code }: WizardError): boolean => code === 'connect' 
 /** The shutdown may end the command or its connection first, so only an exit status of its own is a refusal. */
 async function sendReboot(context: ApplyContext, host: string, command: string): Promise<void> {
   const options = { privileged: true, timeoutMs: COMMAND_TIMEOUT_MS, signal: context.signal, label: t`reboot` };
+  const wasTouched = context.touched.has(host);
+  context.touched.add(host);
   const result = await getTransport(context, host)
     .exec(command, options)
     .catch((thrown: unknown) => {
@@ -71,6 +58,7 @@ async function sendReboot(context: ApplyContext, host: string, command: string):
     });
   // From 128 on, the status stands for a signal.
   if (!result?.code || result.code >= 128) return;
+  if (!wasTouched) context.touched.delete(host);
   const evidence = splitLines(result.stderr);
   throw new WizardError('remote', t`${host} refused to reboot.`, { host, step: 'reboot', why: evidence[0], evidence });
 }

@@ -21,6 +21,7 @@ import { startOrGoBack } from './go-back.ts';
 import { ensureUser, measureDisk, moveAside, runFix, stopForeign } from './host-actions.ts';
 import { updateMember } from './members.ts';
 import { installPackage, installTools } from './package.ts';
+import { prepareReboot } from './prepare-reboot.ts';
 import { forceRaftSnapshot } from './raft-snapshot.ts';
 import { importClient, makeRequests } from './requests.ts';
 import {
@@ -150,7 +151,10 @@ async function applyOneByOne(context: ApplyContext, turns: readonly Turn[]): Pro
     // Called with `start`, and once more with a changed action if the member goes back to its previous settings.
     const startOnce = ([action = start]: readonly StartAction[]) =>
       startMember(context, action, baselines, membersStillDown);
-    await perform(context, start, () => startOrGoBack(context, [start], startOnce));
+    await perform(context, start, async () => {
+      if (start.reboot) await prepareReboot(context, host, start.reboot);
+      await startOrGoBack(context, [start], startOnce);
+    });
   }
 }
 

@@ -158,10 +158,11 @@ function assertVersions({ plan }: ApplyContext, actions: readonly StartAction[],
 async function startService(context: ApplyContext, action: StartAction, signal: AbortSignal): Promise<void> {
   const { host, kind, isFirstStart, reboot } = action;
   if (action.kind === 'restart' && action.wasRunning && !reboot) await hurryStop(context, host);
-  context.touched.add(host);
+  // A host may refuse its reboot, so `rebootHost` decides whether it counts as changed.
+  if (!reboot) context.touched.add(host);
   context.started?.add(host);
   const options = { restart: kind === 'restart', isFirstStart, timeoutMs: START_TIMEOUT_MS, signal };
-  if (reboot) await rebootHost(context, action, reboot, await getHealthTarget(context));
+  if (reboot) await rebootHost(context, action, reboot);
   else await context.service.start(getTransport(context, host), options);
   // With this start the member has read its current trusted CAs, so the mark that says otherwise is cleared.
   await context.state.saveUnreadTrust(host, false);

@@ -27,7 +27,11 @@ export const restart: Feature = {
           'etcd-wizard restart homelab pi2 --reboot',
         )
         .option('--reboot', 'reboot the hosts, as after installing updates')
-        .secondsOption('--timeout <duration>', 'with --reboot: how long a host may take to return (default: 10m)', 1)
+        .secondsOption(
+          '--timeout <duration>',
+          'with --reboot: how long to wait for an update, and for a boot (default: 10m)',
+          1,
+        )
         .accessOptions()
         .dryRunOption()
         .runs((io, profile: string, member: string | undefined, options: RestartTarget) =>

@@ -23,15 +23,23 @@ it('reboots each host after it has given up the leadership, and locks it again',
 
 variant('stops at a host that refuses the command, and resumes there', async () => {
   fake.behaviors.set('pi3', 'refuses');
-  await cluster.expectRun(REBOOT, 4, ['inhibited', 'restart lab --reboot']);
+  await cluster.expectRun(REBOOT, 4, ['Access denied', 'restart lab --reboot']);
   expect(fake.reboots).toEqual(['pi2']);
   fake.behaviors.clear();
   expect(await operateInApp(cluster, { kind: 'resume' }, { accepts: true })).toMatchObject({ outcome: 'healthy' });
   expect(fake.reboots).toEqual(['pi2', 'pi3', 'pi1']);
 });
 
-it('does not take a host with the same boot id for rebooted', async () => {
-  fake.behaviors.set('pi2', 'ignores');
+it('does not count a host that refuses the command as changed', async () => {
+  fake.behaviors.set('pi2', 'refuses');
+  await cluster.expectRun(REBOOT, 1, 'Access denied');
+});
+
+it.each([
+  ['the same', 'ignores'],
+  ['an unreadable', 'hides-boot-id'],
+] as const)('does not take a host with %s boot id for rebooted', async (_, behavior) => {
+  fake.behaviors.set('pi2', behavior);
   await cluster.expectRun(`${REBOOT} --timeout 1`, 4, 'restart lab --reboot');
   expect(fake.reboots).toEqual([]);
 });
