@@ -2,6 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
+import { quoteAll } from '../../src/base/quote.ts';
 import { createFolder } from '../create-folder.ts';
 import { hasTerminal, play, type Step } from '../support/terminal.ts';
 import { buildFixtures } from '../terminal/build.ts';
@@ -86,7 +87,7 @@ describe('the wizard through a pipe', () => {
 describe.skipIf(!hasTerminal)('the wizard in a terminal', () => {
   const inTerminal = async (term: string, ...steps: Step[]) => {
     const file = resultFile();
-    const { log } = await play(folder, `TERM=${term} ${process.execPath} ${driver} ${file}`, ...steps);
+    const { log } = await play(folder, `TERM=${term} ${quoteAll([process.execPath, driver, file])}`, ...steps);
     return { result: read(file), log };
   };
 

@@ -7,6 +7,7 @@ import { text } from 'node:stream/consumers';
 import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeAll, expect } from 'vitest';
+import { quote, quoteAll } from '../../src/base/quote.ts';
 import { runCommandLine } from '../../src/cli.ts';
 import { TEST_MS, WAIT_MS } from '../setup/limits.ts';
 import { guardEnvironment, must, type Result, type RunOptions, run } from '../setup/process.ts';
@@ -245,7 +246,7 @@ export class BuiltHome extends Home {
     const words = Object.entries({ ...guardEnvironment(), ...this.environment({ env }) }).map(
       ([name, value]) => `${name}='${value}'`,
     );
-    return `cd ${this.path} && env -i ${words.join(' ')} ${process.execPath} ${this.#cli} ${args}`;
+    return `cd ${quote(this.path)} && env -i ${words.join(' ')} ${quoteAll([process.execPath, this.#cli])} ${args}`;
   }
 
   /** A shell line; `$W` is the command. */
