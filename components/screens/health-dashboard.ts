@@ -3,9 +3,8 @@ import { formatDaysLeft, formatInDays, formatRelativeTime } from '../../src/base
 import { t } from '../../src/base/language.ts';
 import { flatten } from '../../src/base/nested.ts';
 import { nameProgram } from '../../src/base/program-name.ts';
-import type { ClusterHealth, HealthSource, MemberHealth } from '../../src/health/types.ts';
+import type { ClusterHealth, HealthSource, MemberHealth, Unmet } from '../../src/health/types.ts';
 import { countDaysLeft, isExpiryNear, isShortLived } from '../../src/pki/expiry.ts';
-import { NOT_SET_UP } from '../../src/plan/timer-result.ts';
 import { CLIENT_TITLES, listConnected } from '../../src/profile/consumers.ts';
 import { findService } from '../../src/profile/notify-services.ts';
 import type { Profile } from '../../src/profile/schema.ts';
@@ -197,11 +196,15 @@ function renderExpiry(days: number, isShort: boolean | undefined): Part {
 }
 
 /** Names the members on which a job fails. Their warnings give the reason. */
-function renderFailure({ members }: ClusterHealth, field: keyof MemberHealth & `${string}Failure`): Part {
+function renderFailure(
+  { members, unmet }: ClusterHealth,
+  field: keyof MemberHealth & `${string}Failure`,
+  job?: keyof Unmet,
+): Part {
   const failing = members.filter((member) => member[field] !== undefined);
   if (failing.length === 0) return undefined;
   const names = failing.map(({ name }) => name).join(', ');
-  const isMissing = failing.every((member) => member[field] === NOT_SET_UP);
+  const isMissing = job !== undefined && unmet?.[job] === 'missing';
   return warn(isMissing ? t`▲ not set up on ${names}` : t`▲ failing on ${names}`);
 }
 
@@ -242,7 +245,7 @@ function buildBackups(view: View, { name, snapshots }: Profile, cells: number): 
   return {
     ...panel,
     body: renderFacts([
-      [t`schedule`, renderFailure(view.health, 'snapshotFailure') ?? schedule],
+      [t`schedule`, renderFailure(view.health, 'snapshotFailure', 'backups') ?? schedule],
       [t`last backup`, renderLastWorked(view, 'snapshot', t`none reported yet`)],
       [t`off-site copy`, copies === undefined ? noCopies : renderLastWorked(view, 'copy', t`none reported yet`)],
     ]),
@@ -269,7 +272,7 @@ function buildAlerts(view: View, { name, notify }: Profile, cells: number): Pane
     ...panel,
     body: renderFacts([
       // Names only the service, because anyone who sees the name of an ntfy topic can read its alerts.
-      [t`sent via`, renderFailure(view.health, 'notifyFailure') ?? findService(notify.to)?.service],
+      [t`sent via`, renderFailure(view.health, 'notifyFailure', 'alerts') ?? findService(notify.to)?.service],
       [t`last check`, renderLastWorked(view, 'notify', t`none reported yet`)],
     ]),
   };

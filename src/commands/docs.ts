@@ -39,7 +39,7 @@ const ENTRIES: Record<string, Entry> = {
   shell: { codes: 'that of the command or piped shell; 0 after a shell on a terminal' },
   keys: { codes: '0, 1 cannot be read, 65 no such key', page: 'keys.md' },
   doctor: {
-    codes: '0 no findings, 5 findings, 6 could not check',
+    codes: '0 no findings, 5 findings, 3 backups, alerts or limits fail, 6 could not check',
     page: 'doctor.md',
     modes: {
       '--fix': {

@@ -80,6 +80,8 @@ export interface Evidence extends PastedClient, MembershipEvidence {
   failedRequests?: readonly FailedRequest[] | undefined;
   /** The warnings that `health` would show for the same samples and records. */
   warnings?: string[];
+  /** One of them says that backups, alerts or limits of the profile are set up and do not work. */
+  hasFailingSetting?: true;
   /**
    * What could not be inspected: "pi3: no SSH connection (timed out)". `isOfClientAccess`: the obstacle is the
    * doctor's own access as a client.

@@ -125,7 +125,7 @@ export interface Diagnosis {
   gaps: string[];
   /** Members of a cluster without a profile that the inspection has left out. */
   uncheckedMembers?: UncheckedMember[];
-  /** The warnings of `health`, if a cluster was inspected. They do not affect the exit code. */
+  /** The warnings of `health`, if a cluster was inspected. They do not affect the verdict. */
   warnings?: string[];
   /** Faults that a pasted text reports, but later shows to be over. */
   past?: string[];

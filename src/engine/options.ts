@@ -180,6 +180,8 @@ export interface HostJob extends JobPlan {
   ): Promise<JobInput>;
   /** Stores its decisions before the first host is changed. */
   record?(run: ConvergeOptions): Promise<void>;
+  /** Stores what the hosts show at the end of a verified run. */
+  recordResult?(run: ConvergeOptions, facts: readonly HostFacts[]): Promise<void>;
   steps: Partial<Steps>;
   /** The scripts that its step runs for this action, so that they can share a check of the sudo password. */
   listScripts?(action: Action): AnnouncedScript[];
@@ -237,4 +239,6 @@ export interface ApplyContext extends Omit<ConvergeOptions, 'authority'> {
   started?: Set<string>;
   /** Hosts that this run has changed, possibly with `controller`. Decides between "failed" and "partly applied". */
   touched: Set<string>;
+  /** A warning for each optional action that has failed. */
+  skippedSteps: PreflightFinding[];
 }

@@ -183,6 +183,7 @@ async function apply(run: Run, firstPlan: Plan, touched: Set<string>): Promise<A
     plain: canServeWithoutTls(controllerState),
     touched,
     started: new Set(),
+    skippedSteps: [],
   };
   let plan = firstPlan;
   if (plan.isPreliminary) {
@@ -204,6 +205,7 @@ async function apply(run: Run, firstPlan: Plan, touched: Set<string>): Promise<A
   // A program that stays gets its new certificate before the members refuse the one that it shared.
   const areClientsFirst = replacesRevokedClient(plan);
   await applyPlan({ ...context, plan: { ...plan, actions } }, areClientsFirst ? updateClients : undefined);
+  plan = withFindings(plan, context.skippedSteps);
   if (!areClientsFirst) await updateClients();
   // Tells each transport that facts will be read and the lock released, so that those scripts can share a sudo call.
   if (!plan.waiting && !plan.isUninstall) {

@@ -30,11 +30,10 @@ export async function readChangedHosts(
 }
 
 /** Saves the baseline. Hosts that were down or skipped keep their earlier entries. An embedded (local) cluster has none. */
-export async function recordHealthy(
-  { profile, state, embedded, operation, now }: ConvergeOptions,
-  facts: readonly HostFacts[],
-): Promise<void> {
+export async function recordHealthy(options: ConvergeOptions, facts: readonly HostFacts[]): Promise<void> {
+  const { profile, state, embedded, operation, jobs = [], now } = options;
   if (embedded || facts.length === 0) return;
+  for (const job of jobs) await job.recordResult?.(options, facts);
   const { absentMembers = [] } = operation.allowed;
   const at = now();
   const earlierRecord = absentMembers.length > 0 ? await state.lastHealthy.read() : undefined;

@@ -14,6 +14,7 @@ import type {
   PlainPeer,
   RecordedCertificate,
   Sample,
+  Unmet,
 } from './types.ts';
 
 /** What this computer has saved: unfinished runs, warnings, an outdated profile export, and edits that are not applied yet. */
@@ -78,6 +79,7 @@ export async function buildHealthReport(
     ...(lacksLimits ? [t`Client access limits are disabled: every client can read and write all keys.`] : []),
     ...features.flatMap(({ notSetUp }) => notSetUp ?? []),
   ].map((problem) => (canReplay ? [problem, t`To enable them: ${replayCommand}`].join(' ') : problem));
+  const canRetryBackups = canReplay && features.some(({ unmet }) => unmet?.backups === 'failing');
   const bytesInUse = Math.max(...samples.flatMap(({ dbInUseBytes }) => dbInUseBytes ?? []));
   const health = evaluateHealth(samples, {
     now: Date.now(),
@@ -97,12 +99,29 @@ export async function buildHealthReport(
     unfinished,
     running,
     waitingRotation,
-    warnings: [...unapplied, ...warnings],
+    warnings: [...(canRetryBackups ? [t`To retry the backups: ${replayCommand}`] : []), ...unapplied, ...warnings],
   });
   // A cluster that does not serve has more urgent problems, and may have no data to put into a new kit.
   const isServing = health.state === 'healthy' || health.state === 'degraded';
   const remarks = outdatedPack && isServing ? [...health.remarks, outdatedPack.remark] : health.remarks;
-  return { ...health, remarks, ...(outdatedPack && { outdatedPack }), ...(unappliedEdits && { unappliedEdits }) };
+  const report = {
+    ...health,
+    remarks,
+    ...(outdatedPack && { outdatedPack }),
+    ...(unappliedEdits && { unappliedEdits }),
+  };
+  return withUnmet(report, [...features.map(({ unmet }) => unmet), { limits: lacksLimits ? 'failing' : undefined }]);
+}
+
+/** Guard: a cluster is not healthy while a part of its profile is seen to be without effect. What is unknown does not count. */
+function withUnmet(health: ClusterHealth, parts: readonly (Unmet | undefined)[]): ClusterHealth {
+  const entries = parts.flatMap((part) => Object.entries(part ?? {})).filter(([, code]) => code !== undefined);
+  if (entries.length === 0) return health;
+  return {
+    ...health,
+    state: health.state === 'healthy' ? 'degraded' : health.state,
+    unmet: Object.fromEntries(entries),
+  };
 }
 
 /** Members without peer TLS. `listed`: the member list has an http URL. `mismatched`: only the probed port is plain. */

@@ -9,6 +9,7 @@ import type { FailureKind, FailureStage, TlsState } from '../etcd-client/failure
 import type { CertificateInfo } from '../pki/types.ts';
 import type { Interaction } from '../plan/interaction.ts';
 import type { RevisionDrop } from '../plan/revision-drop.ts';
+import type { JobFailure } from '../plan/timer-result.ts';
 import type { Progress } from '../plan/unfinished.ts';
 import type { Profile } from '../profile/schema.ts';
 import type { SizeRecord } from './database-size.ts';
@@ -91,6 +92,12 @@ export interface BrokenLink {
 }
 
 /**
+ * What the profile asks for and was observed not to be in effect. `missing`: it is not set up. `failing`: it is set up, and
+ * does not work.
+ */
+export type Unmet = Partial<Record<'backups' | 'copies' | 'alerts' | 'limits', JobFailure['code']>>;
+
+/**
  * The health report. The fields of `Progress` describe operations started from this computer, and are absent if there
  * are none.
  */
@@ -105,6 +112,8 @@ export interface ClusterHealth extends Progress {
   /** Absent if none was seen. */
   brokenLinks?: readonly BrokenLink[];
   revisionDrop?: RevisionDrop;
+  /** Makes a healthy cluster degraded. Absent if there is nothing. */
+  unmet?: Unmet;
   /** Former members that run again, although a restore or rescue left them out. */
   returnedHosts?: string[];
   leader?: string;
@@ -225,6 +234,7 @@ export interface FeatureHealth {
   failures?: { member: string; field: `${string}Failure`; why: string; text?: string }[];
   /** Says which job of the profile the hosts lack. The report adds the command that installs it. */
   notSetUp?: string;
+  unmet?: Unmet;
   successes?: Success[];
   /** Says that no host could be asked. Features share that cause, so only the first one is shown. */
   unchecked?: string | undefined;

@@ -3,6 +3,8 @@
  * it.
  */
 import { t } from '../base/language.ts';
+import type { HostTimer } from '../etcd/host-timers.ts';
+import { formatMoment } from '../etcd/snapshot-file.ts';
 
 interface Result {
   /** Such as "failed", or "unready" until the timer's first run has succeeded. */
@@ -18,11 +20,50 @@ interface Result {
  */
 export function readLastResult(content = ''): Result | undefined {
   const [, state, seconds, text = ''] = /^(?!saved )(\w+) (\d+) (.*?)[.: ]*$/m.exec(content) ?? [];
-  return state === undefined ? undefined : { state, at: Number(seconds) * 1000, text: `${text}.` };
+  return state === undefined ? undefined : { state, at: Number(seconds) * 1000, text: toSentence(text) };
 }
 
-/** Why a job fails on a host that has no result. */
-export const NOT_SET_UP = t`Not set up yet; apply the settings (replay).`;
+/** A period after a command would become part of its last argument. */
+export const toSentence = (text: string): string => (/(?:: sudo|as root:) /.test(text) ? text : `${text}.`);
+
+/**
+ * A job's setup creates its result file, so a host that has the file has the job, even if a power cut has emptied it.
+ * @param content from `readTimerResult`
+ * @returns when the file was written, in epoch milliseconds; undefined if there is none
+ */
+export function readFileTime(content: string, path: string): number | undefined {
+  const [, seconds] = [...content.matchAll(/^file: (\d+) (.+)$/gm)].find((match) => match[2] === path) ?? [];
+  return seconds === undefined ? undefined : Number(seconds) * 1000;
+}
+
+export interface JobFailure {
+  /** `missing`: the host does not have the job. `failing`: its last run failed, or its timer has stopped. */
+  code: 'missing' | 'failing';
+  why: string;
+}
+
+/**
+ * @param content from `readTimerResult`
+ * @param workedAt when the job last did its work. Default: the time of its result
+ * @returns undefined if no failure was observed, as with a recent file that has no result
+ */
+export function findJobFailure(
+  content = '',
+  {
+    timer,
+    now,
+    maxAgeMs,
+    workedAt,
+  }: { timer: HostTimer; now: number; maxAgeMs: number; workedAt?: number | undefined },
+): JobFailure | undefined {
+  const last = readLastResult(content);
+  const reportedAt = last?.at ?? readFileTime(content, timer.result);
+  if (reportedAt === undefined) return { code: 'missing', why: t`Not set up yet; apply the settings (replay).` };
+  if (last !== undefined && last.state !== 'ok') return { code: 'failing', why: last.text };
+  const at = workedAt ?? reportedAt;
+  if (now <= at + maxAgeMs) return undefined;
+  return { code: 'failing', why: t`Its timer has not run since ${formatMoment(new Date(at))}.` };
+}
 
 /** Whether the timer's first run has succeeded. Otherwise the next plan sets the timer up again. */
 export const isSetUp = (last: ReturnType<typeof readLastResult>): boolean =>

@@ -90,7 +90,7 @@ interface ActionBase {
   details?: string[];
   /** The members that this action starts or restarts, although its kind is neither `start` nor `restart`. */
   starts?: string[];
-  /** If the host cannot carry it out, the run reports it as skipped and goes on. */
+  /** If the host cannot carry it out, the run reports it as skipped, goes on, and exits with 4. */
   isOptional?: true;
   /** Overrides the column of the run screen that follows from the action's kind. Not part of the JSON. */
   column?: Phase;

@@ -5,7 +5,7 @@ import { t } from '../base/language.ts';
 import { unlessAborted } from '../base/parallel.ts';
 import type { HostTimer } from '../etcd/host-timers.ts';
 import type { Transport } from '../hosts/transport.ts';
-import { NOT_SET_UP } from '../plan/timer-result.ts';
+import { type JobFailure, readLastResult } from '../plan/timer-result.ts';
 import type { Profile } from '../profile/schema.ts';
 
 /**
@@ -14,14 +14,20 @@ import type { Profile } from '../profile/schema.ts';
  */
 const LIMITS = { interval: 10 * 60_000, retry: 60_000, first: 4000 };
 
-/** @returns what the host's timer reported last; empty if there is none. @throws WizardError */
+/** A damaged file may lack its last line break. */
+const READ_FILES = `stat -c 'file: %Y %n' -- "$@" 2>/dev/null; for file; do cat -- "$file" 2>/dev/null; echo; done`;
+
+/**
+ * @returns a line `file: SECONDS PATH` for each file that exists, then what the host's timer reported last
+ * @throws WizardError
+ */
 export async function readTimerResult(
   transport: Transport,
   { result }: Pick<HostTimer, 'result'>,
   ...moreFiles: string[]
 ): Promise<string> {
   // Every user may read these files, so no sudo is needed.
-  const { stdout } = await transport.exec('cat -- "$@" 2>/dev/null || true', {
+  const { stdout } = await transport.exec(READ_FILES, {
     args: [result, ...moreFiles],
     label: t`read the last result of the host’s timer`,
   });
@@ -37,7 +43,7 @@ interface TimerCheck {
   /** Further result files to read. */
   more?: string[];
   /** @returns why the job fails on a host */
-  findFailure(result: string, now: number): string | undefined;
+  findFailure(result: string, now: number): JobFailure | undefined;
   /** @returns when the job last succeeded on that host, in epoch milliseconds */
   findLast(result: string): number | undefined;
 }
@@ -46,13 +52,21 @@ export interface TimerReport {
   /** By member name: what its host reported. */
   results: ReadonlyMap<string, string>;
   /** By member name: why the job fails there. */
-  failures: ReadonlyMap<string, string>;
+  failures: ReadonlyMap<string, JobFailure>;
   /** The members among `failures` whose hosts do not have the job at all. */
   missing: string[];
+  /** The members whose hosts have the job, but no result that says whether it works. */
+  silent: string[];
   /** When it last worked on any host, epoch milliseconds. */
   lastAt?: number;
   /** Set if no host could be read: the reason. */
   unknown?: string;
+}
+
+/** A job that fails on one host counts as failing, even if others lack it. */
+export function rateFailures({ failures, missing }: TimerReport): JobFailure['code'] | undefined {
+  if (failures.size === 0) return undefined;
+  return failures.size === missing.length ? 'missing' : 'failing';
 }
 
 /**
@@ -84,18 +98,21 @@ export function createTimerCheck(
       // After the timeout the reading goes on in the background, and the next sample has its results.
       if (results.size === 0) await unlessAborted(reading, AbortSignal.timeout(limits.first)).catch(() => undefined);
     }
-    const failures = [...results].flatMap(([name, result]) => {
-      const why = findFailure(result, now);
-      return why === undefined ? [] : [[name, why] as const];
-    });
-    isEveryHostFine = failures.length === 0 && results.size === hosts.length;
+    const failures = new Map(
+      [...results].flatMap(([name, result]) => {
+        const failure = findFailure(result, now);
+        return failure === undefined ? [] : [[name, failure] as const];
+      }),
+    );
+    const names = hosts.map(({ name }) => name).filter((name) => results.has(name));
+    const silent = names.filter((name) => !failures.has(name) && !readLastResult(results.get(name)));
+    isEveryHostFine = failures.size === 0 && silent.length === 0 && results.size === hosts.length;
     const successTimes = [...results.values()].flatMap((result) => findLast(result) ?? []);
     return {
       results,
-      failures: new Map(failures),
-      missing: hosts.flatMap(({ name }) =>
-        failures.some(([host, why]) => host === name && why === NOT_SET_UP) ? name : [],
-      ),
+      failures,
+      missing: names.filter((name) => failures.get(name)?.code === 'missing'),
+      silent,
       ...(successTimes.length > 0 && { lastAt: Math.max(...successTimes) }),
       ...(results.size === 0 && lastProblem !== undefined && { unknown: lastProblem }),
     };

@@ -22,10 +22,10 @@ import { loadHealthContext } from './health-context.ts';
 import { SshTunnels } from './ssh-tunnels.ts';
 
 /**
- * Changes to these files do not reopen the health source: it writes the first three itself, and a run touches its
+ * Changes to these files do not reopen the health source: it writes the first four itself, and a run touches its
  * "running-" file every few seconds.
  */
-const FREQUENTLY_WRITTEN_FILES = /(?:last-healthy|highest-revision|database-sizes|running-)[^/\\]*$/;
+const FREQUENTLY_WRITTEN_FILES = /(?:last-healthy|highest-revision|database-sizes|failed-backups|running-)[^/\\]*$/;
 
 /**
  * Follows changes to the profile and to the cluster's state on this computer.

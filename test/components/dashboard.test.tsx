@@ -5,7 +5,6 @@ import { HealthPane } from '../../components/screens/health-pane.tsx';
 import { HOUR_MS } from '../../src/base/time.ts';
 import { CLUSTER_MENU } from '../../src/commands/app/cluster-menu.ts';
 import type { HealthSource, RenewalStatus } from '../../src/health/types.ts';
-import { NOT_SET_UP } from '../../src/plan/timer-result.ts';
 import { parseProfile } from '../../src/profile/parse.ts';
 import { fakeHealth, fakeMember, livingSource } from '../terminal/fixtures/health.ts';
 import { openCluster } from './cluster-page.ts';
@@ -65,16 +64,19 @@ test('names commands instead of keys outside the app', async () => {
 test('shows when backups and alerts last worked, and where they fail', async () => {
   const profile = readProfile({ snapshots: {}, notify: { to: 'ntfy:https://ntfy.example.org/private-topic' } });
   let notifyFailure: string | undefined;
+  let alerts: 'failing' | 'missing' | undefined;
   const sample = async () =>
     fakeHealth([fakeMember('pi1', { notifyFailure })], {
+      unmet: { alerts },
       lastWorked: { snapshot: Date.now() - 3 * HOUR_MS, notify: Date.now() - 240_000 },
     });
   const pane = openDashboard({ profile, sample });
   await pane.shows(/last backup +3 hours ago[\s\S]*sent via +ntfy [\s\S]*last check +4 minutes ago/);
   expect(pane.text()).not.toContain('private-topic');
   notifyFailure = 'The server refused the login.';
+  alerts = 'failing';
   await pane.shows('▲ failing on pi1');
-  notifyFailure = NOT_SET_UP;
+  alerts = 'missing';
   await pane.shows('▲ not set up on pi1');
 });
 

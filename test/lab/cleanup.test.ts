@@ -6,6 +6,7 @@ import { GUARD_FILE } from '../../src/plan/package-guard.ts';
 import { release } from '../setup/release.ts';
 import { expectAllWell } from './all-well.ts';
 import { giveAwayIds, listFilesOfFormerIds, purgePackage } from './cleanup.ts';
+import { startFakeCron } from './fake-cron.ts';
 import type { Host } from './host.ts';
 import { Lab } from './lab.ts';
 import { serveReleases } from './mirror.ts';
@@ -27,6 +28,7 @@ describe('a cluster that a released version upgraded from the package', () => {
 
   beforeAll(async () => {
     lab = await Lab.start({ init: ['systemd', 'systemd', 'openrc'] });
+    await startFakeCron(lab.host(2));
     env = await serveReleases(lab, '3.5');
     await lab.controller.profile({ etcd: { install: 'package', dataDir: DATA }, snapshots: undefined });
     await run('profile import homelab.yaml');

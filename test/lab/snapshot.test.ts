@@ -89,7 +89,7 @@ describe('snapshot', () => {
     expect(kept).not.toContain(before.trim());
 
     await second.sh(`mv ${folder} /root/unmounted; ! /etc/etcd-wizard/snapshots/save.sh now`);
-    expect(await checkHealth()).toEqual({ code: 0, failures: [undefined, expect.stringContaining('is not there')] });
+    expect(await checkHealth()).toEqual({ code: 3, failures: [undefined, expect.stringContaining('is not there')] });
     await second.sh(`mv /root/unmounted ${folder}; /etc/etcd-wizard/snapshots/save.sh now`);
 
     const listed = await lab.run(['snapshot', 'list', 'homelab']);

@@ -6,6 +6,7 @@ import { readdir } from 'node:fs/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { WAL_MISSING } from '../../src/doctor/checks/start-refused.ts';
 import { sleep, waitFor } from '../setup/process.ts';
+import { startFakeCron } from './fake-cron.ts';
 import type { Host } from './host.ts';
 import { Lab } from './lab.ts';
 import { askMember, env, switchOff, switchOn } from './neglect.ts';
@@ -197,6 +198,7 @@ it.runIf(released)('a replay gives members of 1.7.0 the start check without rest
   const lab = await Lab.start({ etcd: '3.6', init: ['systemd', 'openrc', 'systemd'] });
   try {
     const profile = await lab.controller.profile({ snapshots: undefined }, { user: 'pat' });
+    await startFakeCron(lab.host(1));
     const built = await lab.run(['replay', profile, '--yes'], { env, cli: released });
     expect(built.code, built.stdout + built.stderr).toBe(0);
     const listProcesses = () => Promise.all(lab.hosts.map((host) => host.sh('pgrep -x etcd')));

@@ -85,7 +85,10 @@ describe('a cluster with limited clients', () => {
   it('reports limits that are switched off in the cluster, and switches them on again', async () => {
     await run('certs', 'export', 'homelab', '--client', 'root', '--out', 'root', '--force');
     await askEtcd(lab, 'auth', 'disable');
-    expect(await run('health', 'homelab', '--once')).toMatch(/access limits are disabled.*etcd-wizard replay homelab/s);
+    expect(await lab.run(['health', 'homelab', '--once'])).toMatchObject({
+      code: 3,
+      stdout: expect.stringMatching(/access limits are disabled.*etcd-wizard replay homelab/s),
+    });
     await run('replay', 'homelab', '--yes');
     await expectLimits();
   });

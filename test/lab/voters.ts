@@ -49,7 +49,7 @@ export class Cluster {
     Object.assign(lab.controller.variables, await serveReleases(lab, '3.5-latest', '3.6', '3.7'));
     await lab.controller.profile({
       hosts: lab.hosts.slice(0, founders).map(({ name, address }) => ({ name, address, ssh: { user: 'pi' } })),
-      ...(cli && { snapshots: undefined }),
+      ...(cli && { snapshots: {} }),
       ...(minor !== '3.4' && { etcd: { install: 'archive', version: findNewestPatch(minor) } }),
     });
     const cluster = new Cluster(lab, cli);

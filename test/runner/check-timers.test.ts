@@ -2,14 +2,14 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 import { WizardError } from '../../src/base/errors.ts';
 import { SNAPSHOTS } from '../../src/etcd/host-timers.ts';
 import type { Transport } from '../../src/hosts/transport.ts';
-import { readLastResult } from '../../src/plan/timer-result.ts';
+import { findJobFailure } from '../../src/plan/timer-result.ts';
 import { createTimerCheck } from '../../src/runner/check-timers.ts';
 import { profileOf } from '../etcd/fixtures.ts';
 import { fakeTransport } from '../support/fake-transport.ts';
 
 const JOB = {
   timer: SNAPSHOTS,
-  findFailure: (result: string) => (result.startsWith('ok') ? undefined : readLastResult(result)?.text),
+  findFailure: (result: string, now: number) => findJobFailure(result, { timer: SNAPSHOTS, now, maxAgeMs: 3_600_000 }),
   findLast: () => undefined,
 };
 const fine = () => `ok ${Math.floor(Date.now() / 1000)} Saved revision 7.\n`;
@@ -44,7 +44,7 @@ describe('the check of a job on the hosts', () => {
 
   it('waits only briefly for a host that does not answer', async () => {
     const { read } = check({ pi1: fine(), pi2: 'failed 1 The disk is full\n' });
-    expect(await read()).toEqual({ failures: new Map([['pi2', 'The disk is full.']]) });
+    expect(await read()).toEqual({ failures: new Map([['pi2', { code: 'failing', why: 'The disk is full.' }]]) });
   });
 
   it('says why no host could be asked', async () => {

@@ -7,6 +7,7 @@ import { quote } from '../../base/quote.ts';
 import { listMembers } from '../../etcd/members.ts';
 import type { Timeouts } from '../../etcd-client/connect.ts';
 import { createRenewalCheck } from '../../features/certs/auto-renewal/health.ts';
+import { describeFailedBackups } from '../../features/snapshots/schedule/record.ts';
 import type { CommandIo, HealthAccess } from '../../frontends/io.ts';
 import { findFirstExpiry, type ProfileStatus, summarizeStatus } from '../../health/status.ts';
 import type { FeatureHealth } from '../../health/types.ts';
@@ -93,16 +94,18 @@ async function checkCluster(
     return { state: 'new', text: isWaiting ? t`awaiting signatures` : t`not set up yet`, ...expiryField };
   }
   const withDataChecks = createDataChecks({ profile, profileArg: quote(profile.name), state: clusterState });
-  const [health, renewal] = await Promise.all([
+  const [health, renewal, backupWarnings] = await Promise.all([
     unlessAborted(
       sampleCluster({ members: listMembers(profile), ...access, timeouts: TIMEOUTS }).then(withDataChecks),
       signal,
     ),
     checkRenewal(io, profile, clusterState),
+    describeFailedBackups(clusterState, profile),
   ]);
   const samples = health.members.map(({ sample }) => sample);
   const expiryWarnings = renewal.listWarnings?.(samples).map(({ text }) => text) ?? [];
-  if (health.state === 'healthy') health.remarks.push(...expiryWarnings, ...(renewal.warnings ?? []));
+  if (health.state === 'healthy')
+    health.remarks.push(...expiryWarnings, ...backupWarnings, ...(renewal.warnings ?? []));
   const status = summarizeStatus(health, findFirstExpiry(rows, health, profile.ca.vault?.renewOnHosts), wasSetUp);
   return status.state === 'new' && isTakenDown ? { ...status, text: t`taken down` } : status;
 }

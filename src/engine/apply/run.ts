@@ -8,6 +8,7 @@ import { asWizardError, WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { forEachHost } from '../../base/parallel.ts';
 import { getQuorum } from '../../etcd/members.ts';
+import { warn } from '../../plan/finding.ts';
 import { isVerified } from '../../plan/phases.ts';
 import { getRound, isStart, listRounds, listTurns, type StartAction, type Turn } from '../../plan/rounds.ts';
 import type { Action } from '../../plan/types.ts';
@@ -227,10 +228,24 @@ async function perform(context: ApplyContext, action: Action, work: () => Promis
     await work();
   } catch (thrown) {
     const error = asWizardError(thrown);
-    if (action.isOptional && (error.code === 'remote' || error.code === 'install')) return report('skipped', error);
+    if (action.isOptional && (error.code === 'remote' || error.code === 'install')) {
+      // If a missing tool matters, the step that needs it fails next.
+      if (kind !== 'install-tools') context.skippedSteps.push(warnOfSkipped(context, host, error));
+      return report('skipped', error);
+    }
     // The failure may be a full disk on this computer. Then the journal cannot be written either.
     await report('failed', error).catch(() => undefined);
     throw error;
   }
   await report('done');
 }
+
+/** Guard: a run goes on without an optional step, but does not exit with 0. */
+const warnOfSkipped = ({ profileArg }: ApplyContext, host: string, { message, why = '' }: WizardError) =>
+  warn('step-skipped', [host], {
+    what: message,
+    why,
+    remedy: [t`Fix the cause, then try again:`, `etcd-wizard replay ${profileArg}`],
+    isUnmet: true,
+    isUndone: true,
+  });

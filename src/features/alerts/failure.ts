@@ -3,8 +3,8 @@
  */
 import { cleanLine } from '../../base/clean.ts';
 import { t } from '../../base/language.ts';
-import { formatMoment } from '../../etcd/snapshot-file.ts';
-import { NOT_SET_UP, readLastResult } from '../../plan/timer-result.ts';
+import { NOTIFY } from '../../etcd/host-timers.ts';
+import { findJobFailure, type JobFailure } from '../../plan/timer-result.ts';
 
 /** After this long without a new result, the timer counts as stopped. To spare SD cards, it writes only hourly. */
 const MAX_RESULT_AGE_MS = 2 * 60 * 60 * 1000;
@@ -13,14 +13,8 @@ const MAX_RESULT_AGE_MS = 2 * 60 * 60 * 1000;
  * @param result the content of the timer's result file
  * @returns why alerts would not be sent; undefined if they work
  */
-export function findAlertFailure(result: string | undefined, now: number): string | undefined {
-  const last = readLastResult(result);
-  if (last === undefined) return NOT_SET_UP;
-  if (last.state !== 'ok') return last.text;
-  return now > last.at + MAX_RESULT_AGE_MS
-    ? t`Its timer has not run since ${formatMoment(new Date(last.at))}.`
-    : undefined;
-}
+export const findAlertFailure = (result: string | undefined, now: number): JobFailure | undefined =>
+  findJobFailure(result, { timer: NOTIFY, now, maxAgeMs: MAX_RESULT_AGE_MS });
 
 /**
  * @param result the timer's result, followed by lines such as "disk: read-only PATH" and "disk: full PATH: 95%"

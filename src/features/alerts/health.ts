@@ -6,7 +6,7 @@ import { NOTIFY } from '../../etcd/host-timers.ts';
 import type { FeatureCheck, FeatureHealth } from '../../health/types.ts';
 import { readLastResult } from '../../plan/timer-result.ts';
 import type { Profile } from '../../profile/schema.ts';
-import { type Connections, createTimerCheck } from '../../runner/check-timers.ts';
+import { type Connections, createTimerCheck, rateFailures } from '../../runner/check-timers.ts';
 import { findAlertFailure, findDiskFailure } from './failure.ts';
 
 type Failure = NonNullable<FeatureHealth['failures']>[number];
@@ -34,18 +34,21 @@ export function createAlertsCheck(profile: Profile, connections: Connections): F
     },
   });
   return async () => {
-    const { results, failures, missing, lastAt, unknown: whyUnchecked } = await check();
+    const report = await check();
+    const { results, failures, missing, silent, lastAt, unknown: whyUnchecked } = report;
     const alertFailures = [...failures].map(
-      ([member, why]): Failure => ({
+      ([member, { code, why }]): Failure => ({
         member,
         field: 'notifyFailure',
         why,
-        ...(!missing.includes(member) && { text: t`its host cannot send alerts right now. ${why}` }),
+        ...(code === 'failing' && { text: t`its host cannot send alerts right now. ${why}` }),
       }),
     );
     return {
       failures: [...listDiskFailures(results), ...alertFailures],
       ...(missing.length > 0 && { notSetUp: t`Alerts are not set up on ${formatList(missing)}.` }),
+      unmet: { alerts: rateFailures(report) },
+      warnings: silent.length > 0 ? [t`the alert job on ${formatList(silent)} has reported no result yet`] : [],
       successes: lastAt === undefined ? [] : [describeLastCheck(lastAt)],
       unchecked: whyUnchecked && t`could not check whether the hosts can send alerts: ${whyUnchecked}`,
     };

@@ -117,7 +117,7 @@ const checkAlerts: Check = (cluster) => {
   const failures = hosts.flatMap(({ name, facts }) => {
     const result = facts.files[NOTIFY.result]?.content;
     const last = readLastResult(result);
-    const why = isSetUp(last) && findAlertFailure(result, input.now);
+    const why = isSetUp(last) && findAlertFailure(result, input.now)?.why;
     if (!why) return [];
     return warn('host-notify-failed', [name], {
       what: t`${name} cannot alert you if the cluster needs attention.`,

@@ -67,8 +67,8 @@ export const snapshots: Feature = {
   journal: { keys: { describe: () => t`Restoring keys from a snapshot has not finished.` } },
   // The scheduled backups, which run on the hosts' timers.
   loadJob: async () => (await import('./schedule/job.ts')).snapshotJob,
-  createHealthCheck: async ({ profile, connections }) =>
+  createHealthCheck: async ({ profile, connections, state }) =>
     profile.snapshots
-      ? (await import('./schedule/health.ts')).createSnapshotCheck(profile, profile.snapshots, connections)
+      ? (await import('./schedule/health.ts')).createSnapshotCheck(profile, profile.snapshots, connections, state)
       : undefined,
 };

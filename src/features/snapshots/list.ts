@@ -11,7 +11,6 @@ import { formatJsonLine } from '../../frontends/headless.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { createInteraction } from '../../frontends/run.ts';
 import { formatError, formatTable } from '../../frontends/text.ts';
-import { NOT_SET_UP } from '../../plan/timer-result.ts';
 import { getSchedule } from '../../profile/snapshots-schema.ts';
 import { openProfile } from '../../profile/store.ts';
 import { loadSecretFiles } from '../../runner/converge.ts';
@@ -49,7 +48,7 @@ export async function listSnapshots(given: CommandIo, reference: string, options
     printBackups(io, backups, reference);
     printProblems(io, found, getSchedule(profile)?.copies?.to);
     // A replay refuses to run while a host is off.
-    if (hosts.some(({ problem }) => problem === NOT_SET_UP) && !hosts.some(({ isUnread }) => isUnread)) {
+    if (hosts.some(({ code }) => code === 'missing') && !hosts.some(({ isUnread }) => isUnread)) {
       io.err(t`To set up the backups:`);
       io.err(`  etcd-wizard replay ${quote(reference)}`);
     }

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { NOTIFY } from '../../../src/etcd/host-timers.ts';
 import { createAlertsCheck } from '../../../src/features/alerts/health.ts';
 import { profileOf } from '../../etcd/fixtures.ts';
 import { reporting } from '../timer-results.ts';
@@ -16,6 +17,8 @@ it('health reports hosts that cannot send alerts, and when the job last ran', as
         text: 'its host cannot send alerts right now. No such host.',
       },
     ],
+    unmet: { alerts: 'failing' },
+    warnings: [],
     successes: [
       {
         field: 'notify',
@@ -24,6 +27,16 @@ it('health reports hosts that cannot send alerts, and when the job last ran', as
       },
     ],
   });
+});
+
+it('health takes an empty result for unknown, and only a missing one for alerts that are not set up', async () => {
+  const empty = await check({ pi1: `file: ${Math.floor(Date.now() / 1000)} ${NOTIFY.result}\n` });
+  expect(empty).toMatchObject({
+    failures: [],
+    unmet: { alerts: undefined },
+    warnings: [expect.stringContaining('pi1')],
+  });
+  expect((await check({ pi1: '' })).unmet).toEqual({ alerts: 'missing' });
 });
 
 it('health says why no host could be asked about alerts', async () => {

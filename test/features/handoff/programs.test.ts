@@ -71,6 +71,16 @@ variant('limits an existing client without a new certificate, and lifts the limi
   await run('plan lab');
 });
 
+it('is degraded while the limits are seen to be off', async () => {
+  const users = new MemoryUsers();
+  cluster.etcd.users = users;
+  await connectApp();
+  await run('handoff limit lab app --prefix /a/');
+  await run('health lab --once');
+  users.isOn = false;
+  await cluster.expectRun('health lab --once --json', 3, ['"unmet":{"limits":"failing"}']);
+});
+
 variant('restarts the members after a limit, also if the run is interrupted in between and repeated', async () => {
   cluster.etcd.users = new MemoryUsers();
   await connectApp();

@@ -50,7 +50,7 @@ it('reports what the hosts do by themselves', async () => {
   const now = Math.floor(Date.now() / 1000);
   hosts.pi1.answer = () => ({ stdout: `ok ${now} Saved revision 7.\n` });
   hosts.pi2.answer = () => ({ stdout: `failed ${now} The disk is full.\n` });
-  await cluster.expectRun(HEALTH, 0, ['pi2: its host is not taking snapshots. The disk is full.']);
+  await cluster.expectRun(HEALTH, 3, ['pi2: its host is not taking snapshots. The disk is full.']);
 });
 
 it('gives one command for all hosts that lack the backups, and none once they have them', async () => {

@@ -88,7 +88,10 @@ export async function addWarnings(
   };
   // Without a client certificate there are no samples. No members are expected then, or all would seem to be missing.
   const reportOptions = samples.length === 0 ? { ...options, expected: undefined, recorded: undefined } : options;
-  const healthWarnings = listAllWarnings(await buildHealthReport(reportOptions, observation, extras)).map(cleanLine);
+  const health = await buildHealthReport(reportOptions, observation, extras);
+  const healthWarnings = listAllWarnings(health).map(cleanLine);
   const diskWarnings = warnOfMisplacedData(evidence, profileArg);
-  return { ...evidence, warnings: [...(await leadingWarnings), ...diskWarnings, ...healthWarnings] };
+  const warnings = [...(await leadingWarnings), ...diskWarnings, ...healthWarnings];
+  const hasFailingSetting = Object.values(health.unmet ?? {}).includes('failing');
+  return { ...evidence, warnings, ...(hasFailingSetting && { hasFailingSetting }) };
 }

@@ -1,5 +1,6 @@
 /** `doctor` with a profile, or with endpoints and SSH logins: checks the members. */
 
+import { EXIT } from '../../../base/errors.ts';
 import { quote } from '../../../base/quote.ts';
 import type { CommandIo } from '../../../frontends/io.ts';
 import { openProfile } from '../../../profile/store.ts';
@@ -17,7 +18,8 @@ export async function diagnoseProfile(io: CommandIo, name: string, options: Doct
   const { evidence, diagnosis } = await inspectProfile(io, loaded, await createInspectOptions(io, options));
   const namedDiagnosis = fillProfileName(diagnosis, name);
   const report = { evidence, diagnosis: namedDiagnosis, next: [], bundle: options.bundle, profile: loaded.file, name };
-  return printReport(io, { ...report, checkCommand: `etcd-wizard doctor ${quote(name)} --fix` });
+  const code = await printReport(io, { ...report, checkCommand: `etcd-wizard doctor ${quote(name)} --fix` });
+  return code === EXIT.ok && evidence.hasFailingSetting ? EXIT.degraded : code;
 }
 
 export async function diagnoseEndpoints(io: CommandIo, options: DoctorOptions): Promise<number> {

@@ -7,6 +7,7 @@ import { t } from '../../../base/language.ts';
 import { SNAPSHOTS } from '../../../etcd/host-timers.ts';
 import { parseSnapshotName } from '../../../etcd/snapshot-file.ts';
 import type { ExecOptions, Transport } from '../../../hosts/transport.ts';
+import type { JobFailure } from '../../../plan/timer-result.ts';
 import type { Profile } from '../../../profile/schema.ts';
 import { DEFAULT_SCHEDULE, getSnapshotFolder } from '../../../profile/snapshots-schema.ts';
 import { readTimerResult } from '../../../runner/check-timers.ts';
@@ -26,6 +27,8 @@ export interface HostBackups {
   newest?: HostSnapshot | undefined;
   /** Why the host has no recent snapshot, or why it could not be asked. */
   problem?: string | undefined;
+  /** The kind of `problem`, if the host was asked. */
+  code?: JobFailure['code'] | undefined;
   /** Nothing could be read on the host, not even its timer's result. */
   isUnread?: true;
   /** Why `files` may be incomplete. */
@@ -68,13 +71,13 @@ export async function listOnHost(
   profile: Profile,
   signal: AbortSignal,
 ): Promise<HostBackups> {
-  let timerReport: Pick<HostBackups, 'newest' | 'problem'> | undefined;
+  let timerReport: Pick<HostBackups, 'newest' | 'problem' | 'code'> | undefined;
   try {
     if (transport instanceof WizardError) throw transport;
     if (!(await mayHaveBackups(transport, profile, signal))) return { host, files: [] };
     const result = await readTimerResult(transport, SNAPSHOTS);
-    const problem = profile.snapshots ? findSnapshotFailure(result, profile.snapshots, Date.now()) : undefined;
-    timerReport = { newest: readHostSnapshot(result), problem };
+    const failure = profile.snapshots ? findSnapshotFailure(result, profile.snapshots, Date.now()) : undefined;
+    timerReport = { newest: readHostSnapshot(result), problem: failure?.why, code: failure?.code };
     const output = (await runScript(transport, profile, '', { signal })) ?? '';
     // Each line is `SIZE ./NAME`.
     const lines = [...output.toString().matchAll(/^(\d{1,15}) \.\/(\S+)$/gm)];

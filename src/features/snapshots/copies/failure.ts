@@ -6,6 +6,7 @@ import { formatList } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
 import { GRACE } from '../../../etcd/host-timers.ts';
 import { formatMoment } from '../../../etcd/snapshot-file.ts';
+import { toSentence } from '../../../plan/timer-result.ts';
 import { getSnapshotInterval, type SnapshotSettings } from '../../../profile/snapshots-schema.ts';
 
 /** The result of a host's last attempt to copy. */
@@ -31,7 +32,7 @@ export function readCopyResult(content = ''): CopyResult | undefined {
   return {
     state: state as CopyResult['state'],
     at: Number(seconds) * 1000,
-    text: `${text}.`,
+    text: toSentence(text),
     ...(newestSeconds !== undefined && { newest: Number(newestSeconds) * 1000 }),
   };
 }

@@ -7,8 +7,7 @@ import { posix } from 'node:path';
 import { t } from '../../../base/language.ts';
 import { sha256 } from '../../../base/sha256.ts';
 import { COPIES, COPY_SECRETS, type CopySecrets, SNAPSHOTS } from '../../../etcd/host-timers.ts';
-import { warn } from '../../../plan/finding.ts';
-import type { Check } from '../../../plan/preflight/check.ts';
+import { type Findings, warn } from '../../../plan/finding.ts';
 import type { ClusterView, HostView } from '../../../plan/view.ts';
 import { parseCopyPlace } from '../../../profile/copies-schema.ts';
 import { getSchedule } from '../../../profile/snapshots-schema.ts';
@@ -52,8 +51,11 @@ export function explainMissingCopies({ input }: ClusterView, { facts }: Pick<Hos
     : undefined;
 }
 
-/** Reports missing secrets and failed copies. These are only warnings, because the cluster works. */
-export const checkHostCopies: Check = ({ input, hosts, profileArg }) => {
+/**
+ * Reports missing secrets and failed copies. These are only warnings, because the cluster works.
+ * @param isFinal this run should end with working copies, and does not test them again
+ */
+export function checkHostCopies({ input, hosts, profileArg }: ClusterView, isFinal: boolean): Findings {
   const snapshots = getSchedule(input.profile);
   if (!snapshots?.copies) return [];
   const { to } = snapshots.copies;
@@ -75,10 +77,11 @@ export const checkHostCopies: Check = ({ input, hosts, profileArg }) => {
   const why = findCopyFailure(results, snapshots, input.now, input.profile.hosts.length);
   if (why === undefined) return [];
   return warn('copies-failed', hosts, {
+    ...(isFinal && { isUnmet: true }),
     what: t`No snapshot has been copied to ${to} recently.`,
     why,
     remedy: [...results.values()].every(({ state }) => state === 'absent')
       ? [t`Mount the disk on one of them, then run on that host:`, `sudo ${COPY_FILE} begin`]
       : [t`The hosts retry every hour. To retry now, run on a host that can copy:`, `sudo ${COPY_FILE} now`],
   });
-};
+}

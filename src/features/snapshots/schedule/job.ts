@@ -5,20 +5,26 @@
 
 import { posix } from 'node:path';
 import { WizardError } from '../../../base/errors.ts';
+import type { HostFacts } from '../../../base/facts.ts';
 import { t } from '../../../base/language.ts';
 import { findOnHosts, listSetupScripts, ROOT, setUpTimer } from '../../../engine/apply/host-timers.ts';
 import { runScript } from '../../../engine/apply/run-script.ts';
 import type { ApplyContext, HostJob } from '../../../engine/options.ts';
+import { appliesWholeProfile } from '../../../engine/undone.ts';
 import type { CopySecrets } from '../../../etcd/host-timers.ts';
 import { COPIES, SNAPSHOTS } from '../../../etcd/host-timers.ts';
 import { readCopySecrets } from '../../../hosts/copy-secrets.ts';
+import REPLACE_FILE from '../../../hosts/scripts/replace-file.sh';
 import type { RemoteFile } from '../../../hosts/transport.ts';
+import { readLastResult } from '../../../plan/timer-result.ts';
 import type { ActionOf } from '../../../plan/types.ts';
 import { getSchedule } from '../../../profile/snapshots-schema.ts';
 import { readCopyResult } from '../copies/failure.ts';
 import { COPY_FILE, hashCopySecrets, pickCopySecrets } from '../copies/plan.ts';
+import { findSnapshotFailure } from './failure.ts';
 import { renderHostSnapshots } from './host-files.ts';
-import { SNAPSHOT_PLAN } from './plan.ts';
+import { SAVE_SCRIPT, SNAPSHOT_PLAN } from './plan.ts';
+import { createBackupRecorder } from './record.ts';
 
 declare module '../../../engine/options.ts' {
   interface JobSecrets {
@@ -34,21 +40,30 @@ export const snapshotJob: HostJob = {
     const secrets = copies && (given.copySecrets ?? (await state.copies.read()));
     return { copySecrets: secrets && pickCopySecrets(copies.to, secrets) };
   },
-  readInput: async ({ profile, copySecrets }, facts) => ({
+  readInput: async ({ profile, copySecrets, operation }, facts) => ({
+    retriesBackups: appliesWholeProfile(operation) || operation.allowed.requiresBackups === true,
     ...(profile.snapshots && {
       hostSnapshots: renderHostSnapshots(profile, profile.snapshots, facts, copySecrets),
     }),
     ...(copySecrets && { copySecrets: hashCopySecrets(copySecrets) }),
   }),
-  steps: { 'host-snapshots': setUpHostSnapshots },
+  async recordResult({ profile: { snapshots }, state, now }, facts) {
+    const findCode = ({ files }: HostFacts) =>
+      snapshots ? findSnapshotFailure(files[SNAPSHOTS.result]?.content, snapshots, now())?.code : undefined;
+    // Facts do not have the time of a file without a result, so such a host counts as unknown.
+    const isKnown = ({ files: { [SNAPSHOTS.result]: result } }: HostFacts) => !result || readLastResult(result.content);
+    await createBackupRecorder(state)(facts.filter(isKnown).map((each) => [each.host, findCode(each)]));
+  },
+  steps: { 'host-snapshots': setUpHostSnapshots, 'retry-backup': retryBackup },
   listScripts: (action) => (action.kind === 'host-snapshots' ? listSetupScripts(SNAPSHOTS, action, FIRST_RUN) : []),
 };
 
 const FIRST_RUN = {
   script: 'save.sh first',
   // save.sh reports its own failures. Any other is the init system's, and `health` has to find it in the same place.
-  afterFailure: `grep -qs '^unready ' "$1"/last ||
-  printf 'unready %s Its timer cannot be started: journalctl -u ${SNAPSHOTS.unit}\\n' "$(date +%s)" >"$1"/last`,
+  afterFailure: `${REPLACE_FILE}grep -qs '^unready ' "$1"/last || {
+  printf 'unready %s Its timer cannot be started. Run as root: journalctl -u ${SNAPSHOTS.unit}\\n' "$(date +%s)"
+  grep -s '^saved ' "$1"/last; } | replace_file "$1"/last 644`,
 };
 
 /** Installs the job and runs it once. A small database is saved and copied at once; a large one waits for the timer. */
@@ -66,6 +81,16 @@ export async function setUpHostSnapshots(context: ApplyContext, action: ActionOf
     next: t`The cluster is up. Fix the cause and run the same command again.`,
   });
   if (hasCopies) await runSerially(context, () => beginCopies(context, host));
+}
+
+function retryBackup(context: ApplyContext, { host }: ActionOf<'retry-backup'>): Promise<void> {
+  return runScript(context, host, `${SAVE_SCRIPT} now`, {
+    timeoutMs: 60 * 60_000,
+    step: t`take the missing backup`,
+    what: t`it cannot back up its member automatically`,
+    explain: (output) => output.trim().split('\n').at(-1),
+    next: [t`The cluster is up. Fix the cause and run the same command again.`],
+  });
 }
 
 /**

@@ -1,6 +1,6 @@
 /**
  * Plans the scheduled backup job for every run: installs or updates it on hosts whose files differ from the profile, removes it
- * if backups are off, and warns of failed backups. Pure.
+ * if backups are off, and repeats failed backups. Pure.
  */
 
 import { posix } from 'node:path';
@@ -35,6 +35,8 @@ declare module '../../../plan/types.ts' {
       /** The result's line about the latest snapshot. By it, save.sh tells a folder whose disk is away from a new one. */
       savedLine?: string;
     };
+    /** Repeats a scheduled backup that has failed or is overdue. */
+    'retry-backup': object;
   }
 }
 
@@ -44,6 +46,8 @@ declare module '../../../plan/input.ts' {
     hostSnapshots?: Record<string, HostTimerFiles>;
     /** SHA-256 of the secrets for copies, by path on the hosts. Absent: this computer does not have them. */
     copySecrets?: Record<string, string>;
+    /** The run answers for the backups of all hosts, as a replay does. Any other leaves a failed one to the host's timer. */
+    retriesBackups?: boolean;
   }
 }
 
@@ -75,7 +79,7 @@ function planRemoval(host: JobHost, why: string, keepsPassword: boolean): Action
 
 /** Sets up or updates the job on one host. That also takes the first snapshot. */
 function planHostSnapshots(cluster: ClusterView, view: HostView): Action[] {
-  const { profile, hostSnapshots, copySecrets, allowed } = cluster.input;
+  const { profile, hostSnapshots, copySecrets, retriesBackups, allowed } = cluster.input;
   const { name, facts, layout } = view;
   const { snapshots } = profile;
   // An etcd that is embedded in another program, such as k3s, gets no backup job.
@@ -87,15 +91,21 @@ function planHostSnapshots(cluster: ClusterView, view: HostView): Action[] {
   const copiesReason = explainMissingCopies(cluster, view);
   const isUpToDate =
     staleFiles.length === 0 && isSetUp(lastResult) && !isTimerOff(facts, SNAPSHOTS) && copiesReason === undefined;
-  // A host that could not take its first snapshot tries again by itself, so a replay has nothing to add.
-  const isRetrying = staleFiles.length === 0 && lastResult?.state === 'unready' && !allowed.requiresBackups;
-  if (wantedFiles === undefined || isUpToDate || isRetrying) return [];
+  const isLeftToTimer = staleFiles.length === 0 && lastResult?.state === 'unready' && !retriesBackups;
+  if (wantedFiles === undefined || isLeftToTimer) return [];
+  const timing = { round: LAST_ROUND, ...(!allowed.requiresBackups && { isOptional: true as const }) };
+  if (isUpToDate) {
+    const failure = findSnapshotFailure(facts.files[SNAPSHOTS.result]?.content, snapshots, cluster.input.now);
+    if (!retriesBackups || failure === undefined) return [];
+    const retry = { title: t`take the missing backup`, why: failure.why, commands: [`${SAVE_SCRIPT} now`] };
+    return planAction('retry-backup', name, { ...retry, ...timing });
+  }
   const copiedTo = knowsCopySecrets(copySecrets, cluster.input.facts) ? snapshots.copies?.to : undefined;
   const savedLine = /^saved .+$/m.exec(facts.files[SNAPSHOTS.result]?.content ?? '')?.[0];
   const period = snapshots.every === '1d' ? t`every day` : t`every ${snapshots.every}`;
   return planAction('host-snapshots', name, {
     title: t`take a snapshot ${period}, saved in ${getSnapshotFolder(profile.name, snapshots)}${copiedTo === undefined ? '' : t`, with a copy in ${copiedTo}`}`,
-    why: explainSetup(staleFiles, lastResult, copiesReason),
+    why: explainSetup(staleFiles, lastResult, copiesReason, facts.files[SNAPSHOTS.result] !== undefined),
     details: [
       t`Each host keeps the newest ${snapshots.keep}.`,
       ...(snapshots.copies && copiedTo !== undefined
@@ -109,8 +119,7 @@ function planHostSnapshots(cluster: ClusterView, view: HostView): Action[] {
     files: wantedFiles.files,
     start: wantedFiles.start,
     ...(savedLine !== undefined && { savedLine }),
-    round: LAST_ROUND,
-    ...(!allowed.requiresBackups && { isOptional: true }),
+    ...timing,
   });
 }
 
@@ -118,9 +127,11 @@ function explainSetup(
   staleFiles: ReturnType<typeof listStaleFiles>,
   lastResult: ReturnType<typeof readLastResult>,
   copiesReason: string | undefined,
+  hasJob: boolean,
 ): string {
   if (lastResult?.state === 'unready') return t`The last attempt failed. ${lastResult.text}`;
-  if (lastResult === undefined) return t`Backups are on unless the profile has "snapshots: false".`;
+  if (lastResult === undefined)
+    return hasJob ? t`Its last run left no result.` : t`Backups are on unless the profile has "snapshots: false".`;
   if (staleFiles.length > 0) return explainUpdate(staleFiles, lastResult) ?? t`Its settings or files differ.`;
   return copiesReason ?? t`Its timer is stopped or disabled.`;
 }
@@ -131,7 +142,7 @@ const checkHostSnapshots: Check = ({ input: { profile, now, allowed }, hosts, pr
     const result = facts.files[SNAPSHOTS.result]?.content;
     const lastResult = readLastResult(result);
     const staysAsItIs = allowed.requiresBackups ? isSetUp(lastResult) : lastResult !== undefined;
-    const why = profile.snapshots && staysAsItIs && findSnapshotFailure(result, profile.snapshots, now);
+    const why = profile.snapshots && staysAsItIs && findSnapshotFailure(result, profile.snapshots, now)?.why;
     if (!why) return [];
     return warn('host-snapshot-failed', [name], {
       what: t`${name} could not back up its member.`,
@@ -141,6 +152,11 @@ const checkHostSnapshots: Check = ({ input: { profile, now, allowed }, hosts, pr
         : [t`Fix the cause, then try again:`, `etcd-wizard snapshot schedule ${profileArg}`],
     });
   });
+
+/** Setting a host up tests its copies again. Without that, a run that answers for the backups leaves a failure as it is. */
+const isCopyFailureFinal = (cluster: ClusterView): boolean =>
+  cluster.input.retriesBackups === true &&
+  cluster.hosts.every((view) => planHostSnapshots(cluster, view).every(({ kind }) => kind !== 'host-snapshots'));
 
 export const SNAPSHOT_PLAN: JobPlan = {
   timer: SNAPSHOTS,
@@ -163,7 +179,11 @@ export const SNAPSHOT_PLAN: JobPlan = {
     if (!snapshots?.copies || lacksCopies) return [];
     return parseCopyPlace(snapshots.copies.to)?.kind === 'ssh' ? ['restic', 'ssh'] : ['restic'];
   },
-  check: (cluster) => [checkBackupDisks(cluster), checkHostSnapshots(cluster), checkHostCopies(cluster)],
+  check: (cluster) => [
+    checkBackupDisks(cluster),
+    checkHostSnapshots(cluster),
+    checkHostCopies(cluster, isCopyFailureFinal(cluster)),
+  ],
   plan: planHostSnapshots,
   planRemoval,
 };

@@ -8,6 +8,7 @@ import { t } from '../../../base/language.ts';
 import type { CommandIo } from '../../../frontends/io.ts';
 import { openProfile } from '../../../profile/store.ts';
 import { SshTunnels } from '../../../runner/ssh-tunnels.ts';
+import { ClusterState } from '../../../state/cluster.ts';
 import { createSnapshotCheck } from './health.ts';
 
 /** Asks the hosts over SSH, without prompts. @returns nothing if backups are off */
@@ -15,7 +16,12 @@ export async function readLastBackup(io: CommandIo, name: string): Promise<Backu
   const { profile } = await openProfile(io, name);
   if (!profile.snapshots) return [];
   const tunnels = new SshTunnels(io, profile);
-  const check = createSnapshotCheck(profile, profile.snapshots, tunnels);
+  const check = createSnapshotCheck(
+    profile,
+    profile.snapshots,
+    tunnels,
+    new ClusterState(io.paths.state, profile.name),
+  );
   // Closing is not awaited: a host that is off would delay the answer until its connection times out.
   const health = await check().finally(() => void tunnels.close());
   const { successes = [], failures = [], warnings = [], notSetUp, unchecked } = health;

@@ -1,12 +1,15 @@
 /** Backups are on unless the profile turns them off. The hosts and their backup script are fakes. */
 import { readFile, rm, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { readProfileStatus } from '../../../../src/commands/app/profile-status.ts';
 import { SNAPSHOTS } from '../../../../src/etcd/host-timers.ts';
 import { RECORD_FILE } from '../../../../src/plan/applied/record.ts';
+import { openProfile } from '../../../../src/profile/store.ts';
 import { LAST_APPLIED } from '../../../../src/state/last-applied.ts';
+import { fakeIo } from '../../../commands/app/fake-io.ts';
 import { operateInApp } from '../../../support/app.ts';
-import { FakeCluster } from '../../../support/fake-cluster.ts';
+import { FakeCluster, type Name } from '../../../support/fake-cluster.ts';
 import { variant, variants } from '../../../support/variants.ts';
 
 const MEMBERS = ['pi1', 'pi2', 'pi3'] as const;
@@ -18,6 +21,33 @@ const second = (line: string, code = 0, ...parts: string[]) => cluster.expectRun
 const listScheduled = () => MEMBERS.filter((name) => cluster.hosts[name].files.has(SNAPSHOTS.settings));
 const forgetSecondsRecord = () => rm(join(env.XDG_STATE_HOME, 'etcd-wizard/lab', LAST_APPLIED), { force: true });
 
+const formatResult = (text: string | undefined) =>
+  text === undefined ? '' : `file: ${Math.floor(Date.now() / 1000)} ${SNAPSHOTS.result}\n${text}\n`;
+
+function setResult(name: Name, text: string): void {
+  cluster.hosts[name].files.set(SNAPSHOTS.result, { text });
+  cluster.refresh();
+}
+
+async function readHealth() {
+  const { code, stdout } = await cluster.run(['health', 'lab', '--once', '--json']);
+  return { code, unmet: JSON.parse(stdout).unmet };
+}
+
+/** The home screen's warning. It may not log in to any host. */
+async function readHomeRemark(): Promise<string> {
+  const countLogins = () => MEMBERS.map((name) => cluster.hosts[name].connections);
+  const before = countLogins();
+  const io = {
+    ...fakeIo(cluster.path),
+    paths: { ...fakeIo(cluster.path).paths, state: dirname(cluster.state.folder) },
+  };
+  const { profile } = await openProfile(io, join(cluster.path, '.config/etcd-wizard/profiles/lab.yaml'));
+  const { remark } = await readProfileStatus(io, profile, io.signal);
+  expect(countLogins()).toEqual(before);
+  return remark ?? '';
+}
+
 /** @param failing the host that has no room */
 function fakeBackupScripts(failing?: string): void {
   for (const name of MEMBERS) {
@@ -26,8 +56,10 @@ function fakeBackupScripts(failing?: string): void {
     host.answer = (request) => {
       if ([request.script, ...request.args].join(' ').includes(`rm -rf ${SNAPSHOTS.folder}`))
         for (const path of [SNAPSHOTS.settings, SNAPSHOTS.result]) host.files.delete(path);
-      if (!request.script.includes('save.sh first')) return answer(request);
-      const [state, text] = name === failing ? ['unready', 'No room'] : ['ok', 'Saved'];
+      if (request.args[0] === SNAPSHOTS.result) return { stdout: formatResult(host.files.get(SNAPSHOTS.result)?.text) };
+      const [, how] = /save\.sh (first|now)/.exec(request.script) ?? [];
+      if (how === undefined) return answer(request);
+      const [state, text] = name === failing ? [how === 'first' ? 'unready' : 'failed', 'No room'] : ['ok', 'Saved'];
       host.files.set(SNAPSHOTS.result, { text: `${state} ${Math.floor(Date.now() / 1000)} ${text}\n` });
       cluster.refresh();
       return { code: state === 'ok' ? 0 : 1, stderr: `${text}\n` };
@@ -118,12 +150,70 @@ describe('backups that were turned off', () => {
   });
 });
 
-it('builds a cluster although a host cannot take backups, and fails only the command that asks for them', async () => {
+describe('a backup that has failed', () => {
+  beforeEach(async () => {
+    await first('replay lab');
+    setResult('pi2', `failed ${Math.floor(Date.now() / 1000)} The folder is gone\n`);
+  });
+
+  it('shows in health, the plan, the doctor and the home screen, until a replay has taken it', async () => {
+    expect(await readHealth()).toEqual({ code: 3, unmet: { backups: 'failing' } });
+    expect(await readHomeRemark()).toContain('pi2');
+    await first('plan lab --json', 2, '"id":"retry-backup:pi2"');
+    await first('doctor lab', 3, 'The folder is gone');
+    await first('replay lab');
+    expect(await readHomeRemark()).not.toContain('pi2');
+    expect(await readHealth()).toEqual({ code: 0 });
+    await first('doctor lab');
+  });
+
+  variant('fails a replay that cannot take it, and no other operation', async () => {
+    fakeBackupScripts('pi2');
+    await first('replay lab --json', 4, '"undone":["step-skipped"]');
+    await first('member remove lab pi3');
+  });
+
+  variant('does not count on a host that cannot be read, but stays on the home screen', async () => {
+    await readHealth();
+    cluster.hosts.pi2.refusesLogins = true;
+    expect(await readHealth()).toEqual({ code: 0 });
+    expect(await readHomeRemark()).toContain('pi2');
+  });
+
+  variant('leaves the home screen when backups are turned off', async () => {
+    await readHealth();
+    await first('snapshot schedule lab --off');
+    expect(await readHomeRemark()).not.toContain('pi2');
+    expect(await readHealth()).toEqual({ code: 0 });
+  });
+});
+
+it('reports backups as missing only where the job is not installed, not where its result is empty', async () => {
+  expect(await readHealth()).toEqual({ code: 3, unmet: { backups: 'missing' } });
+  expect(await readHomeRemark()).toContain('pi1');
+  await first('doctor lab');
+  await first('replay lab');
+  setResult('pi2', '');
+  expect(await readHealth()).toEqual({ code: 0 });
+  expect(await readHomeRemark()).not.toContain('pi');
+});
+
+variant('does not exit with 0 if the host that replaces a member cannot take backups', async () => {
+  await first('replay lab');
+  await cluster.lose('pi2');
+  fakeBackupScripts('pi2');
+  await first('member replace lab pi2 --json', 4, 'step-skipped');
+});
+
+it('builds a cluster although a host cannot take backups, and does not exit with 0 until it can', async () => {
   await cluster.wipe();
   await cluster.edit(/^snapshots: false\n/m, '');
   fakeBackupScripts('pi2');
-  await first('replay lab --accept-new-host-keys --json', 0, '"kind":"host-snapshots","state":"skipped"');
-  await first('plan lab --json', 0, '"host-snapshot-failed"', '"actions":[]');
+  await first('replay lab --accept-new-host-keys --json', 4, '"outcome":"healthy"', '"undone":["step-skipped"]');
+  expect(await readHomeRemark()).toContain('pi2');
+  await first('plan lab --json', 2, '"host-snapshot-failed"', '"id":"host-snapshots:pi2"');
+  await first('replay lab', 4, 'No room', 'etcd-wizard replay lab');
+  await first('certs renew lab --all');
   await first('snapshot schedule lab', 4, 'No room');
 
   fakeBackupScripts();

@@ -89,7 +89,7 @@ key=/etc/etcd/ssl/client-key.pem
     const failed = worldWith(`unready ${SECONDS} No cron runs here\n`);
     expect(plan(failed).actions).toEqual([]);
     expect(plan(failed).findings.map(({ id }) => id)).toEqual(Array(3).fill('host-snapshot-failed'));
-    failed.input.allowed = { requiresBackups: true };
+    Object.assign(failed.input, { allowed: { requiresBackups: true }, retriesBackups: true });
     expect(listActions(failed)[0]?.why).toBe('The last attempt failed. No cron runs here.');
     expect(plan(failed).findings).toEqual([]);
     if (done.input.profile.snapshots) done.input.profile.snapshots.keep = 3;
