@@ -20,7 +20,7 @@ import { windowsDisk } from './windows.ts';
 
 export { BUILDS } from '../setup/needs.ts';
 
-const PACKAGES = ['curl', 'restic', 'vip-manager', 'python3-etcd3', 'ufw', 'nftables', 'iptables-persistent'];
+const PACKAGES = ['cron', 'curl', 'restic', 'vip-manager', 'python3-etcd3', 'ufw', 'nftables', 'iptables-persistent'];
 
 async function prepareContainerRuntime(): Promise<void> {
   const { etcd } = await etcdBinaries('3.5');

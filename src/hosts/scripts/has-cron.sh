@@ -7,3 +7,13 @@ has_cron() {
   done
   return 1
 }
+## `explain_cron` prints how to start one on this distribution. Its service is the one in /etc/init.d, or that of its usual package.
+explain_cron() (
+  install= service=
+  for each in cron crond cronie dcron fcron; do [ ! -e "/etc/init.d/$each" ] || service=$each; done
+  if [ -n "$service" ]; then :
+  elif command -v apt-get >/dev/null; then install='apt-get install cron && ' service=cron
+  elif command -v apk >/dev/null; then install='apk add busybox-openrc && ' service=crond
+  else echo 'Install and start a cron daemon'; exit; fi
+  echo "Run as root: ${install}rc-update add $service default && rc-service $service start"
+)

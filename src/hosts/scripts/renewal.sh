@@ -17,9 +17,10 @@ work=$(mktemp -d "${WORK:-/run/etcd-wizard-renewal}.XXXXXX") || exit 1
 trap 'log_out; rm -rf "$work"' EXIT
 trap 'exit 1' HUP INT TERM
 
+. ./replace-file.sh
 # report STATE TEXT: for etcd-wizard and for the journal.
 report() {
-  printf '%s %s %s\n' "$1" "$(date +%s)" "$2" >"$state/last.new" && mv -f "$state/last.new" "$state/last"
+  printf '%s %s %s\n' "$1" "$(date +%s)" "$2" | replace_file "$state/last" 600
   printf '%s\n' "$2" >&2
   ## systemd sets INVOCATION_ID, and puts standard error into the journal by itself.
   [ -n "${INVOCATION_ID-}" ] || logger -t etcd-wizard-renewal -- "$2" 2>/dev/null
@@ -132,6 +133,7 @@ switch() {
   rm -rf .renewing
   mkdir .renewing && ln -s "$next" .renewing/.current && mv -f .renewing/.current . || fail "$folder/.current cannot be renamed."
   rmdir .renewing
+  flush .
   for each in .versions/*; do
     case $each in "$next" | "$old") ;; *) rm -rf "$each" ;; esac
   done
@@ -143,7 +145,8 @@ if [ "${1-}" != check ]; then
   ! is_busy || exit 0
   while IFS='|' read -r name _; do ! is_due "$folder/$name.pem" || due=1; done <pairs
   # After a failure etcd-wizard may have renewed them. The login then shows whether the next renewal can work.
-  [ -n "$due" ] || grep -qs '^failed' last || exit 0
+  ## The same test replaces a result that was lost.
+  [ -n "$due" ] || ! grep -qs '^ok ' last || exit 0
 fi
 log_in
 if [ -z "$due" ]; then

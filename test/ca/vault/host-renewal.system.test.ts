@@ -161,6 +161,10 @@ describeVault.each(shells())('a host with $name', ({ name, use }) => {
     const { publicKey } = await readPair('server');
     expect(await renew()).toMatchObject({ code: 0 });
     expect(await last()).toMatch(/^ok /);
+    // A result that a power cut has emptied is replaced in the same way.
+    await writeFile(at('renewal/last'), '');
+    expect(await renew()).toMatchObject({ code: 0 });
+    expect(await last()).toMatch(/^ok /);
     expect((await readPair('server')).publicKey).toBe(publicKey);
   });
 });

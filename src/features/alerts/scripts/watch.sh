@@ -22,13 +22,15 @@ run=@NOTIFY_MEMORY@
 mkdir -p "$run"
 for file in state unsent; do [ -e "$run/$file" ] || cat "$file" >"$run/$file" 2>/dev/null; done
 
+. ../../../hosts/scripts/replace-file.sh
 # report STATE TEXT: for etcd-wizard and for the journal. Copies outlive a boot.
 report() {
   ## Writes nothing if no message was queued or sent (`changed`) and `last` has the same state and is under 55 minutes old.
   [ -n "${changed-}" ] || [ -z "$(find last -mmin -55 2>/dev/null)" ] || ! grep -q "^$1 " last || return 0
-  printf '%s %s %s\n' "$1" "$now" "$2" >"$run/last"
-  for file in state unsent last; do cat "$run/$file" >"$file.new" && mv -f "$file.new" "$file"; done 2>/dev/null
-  chmod 644 last
+  {
+    for file in state unsent; do replace_file "$here/$file" 600 <"$run/$file"; done
+    printf '%s %s %s\n' "$1" "$now" "$2" | replace_file "$here/last" 644
+  } 2>/dev/null
   [ "$1" != ok ] || return 0
   ## systemd sets INVOCATION_ID, and reads the prefix <4> as the level "warning".
   if [ -n "${INVOCATION_ID-}" ]; then printf '<4>%s\n' "$2" >&2; else printf '%s\n' "$2" >&2; logger -t @NOTIFY_UNIT@ -- "$2" 2>/dev/null; fi
@@ -67,7 +69,7 @@ if [ "$how" = first ]; then changed=yes; elif is_busy; then exit 0; fi
 if [ "$how" = first ] || grep -q '^unready ' last 2>/dev/null; then
   for program_needed in curl openssl; do command -v $program_needed >/dev/null || fail "$program_needed is not installed there"; done
   . ../../../hosts/scripts/has-cron.sh
-  has_cron || fail 'No cron runs here, so nothing would be noticed. On Alpine: rc-update add crond; rc-service crond start'
+  has_cron || fail "No cron runs here, so nothing would be noticed. $(explain_cron)"
   ## `proof` identifies the destination and its secret. The test message is sent only if that differs from the last test.
   # Once for each way, and not again with each new version of this script.
   proof=$(printf '%s\n' "$service ${url-} ${topic-} ${to-} ${program-}" | cat - secret | cksum)
@@ -77,7 +79,7 @@ if [ "$how" = first ] || grep -q '^unready ' last 2>/dev/null; then
   if [ "$(cat tested 2>/dev/null)" != "$proof" ]; then
     { printf "$say_test\n" "$me"; printf '%s\n' "$say_more"; } >"$run/test"
     send "$run/test" || fail "The test message could not be sent: $(why)."
-    printf '%s\n' "$proof" >tested
+    printf '%s\n' "$proof" | replace_file "$here/tested" 600
     : >"$run/login"
   fi
   changed=yes
@@ -145,7 +147,8 @@ own() {
   [ -e ../snapshots/settings ] && (
     . ../snapshots/settings
     { read -r state at text; read -r _ saved _; } <../snapshots/last
-    [ "$state" != ok ] || saved=${saved:-$at}
+    ## Before the first snapshot, the age counts from the last result, or from the file's time if that is lost.
+    case $state in ok) saved=${saved:-$at} ;; failed | unready) ;; *) saved=${saved:-$(stat -c %Y ../snapshots/last)} ;; esac
     [ $((now - $(to_number "$saved"))) -le $((2 * every + @GRACE_SNAPSHOT@)) ] || printf '%s\n' "own snapshot $me $text"
     state= copied=
     { read -r _ state _ text; read -r _ copied _; } <../snapshots/copied

@@ -30,6 +30,7 @@ fi
 . ../../../hosts/scripts/to-number.sh
 . ../../../hosts/scripts/is-read-only.sh
 . ../../../hosts/scripts/block-devices.sh
+. ../../../hosts/scripts/replace-file.sh
 . ../schedule/disk-guard.sh
 
 # Another run may be at work.
@@ -64,7 +65,7 @@ report() {
   {
     printf 'copies: %s %s %s\n' "$1" "$(date +%s)" "$2"
     [ -z "$name" ] || printf 'copied: %s %s\n' "$newest" "$name"
-  } >copied.new && chmod 644 copied.new && mv -f copied.new copied
+  } | replace_file "$here/copied" 644
   printf '%s\n' "$2" >&2
   [ -n "${INVOCATION_ID-}" ] || logger -t @SNAPSHOTS_UNIT@ -- "$2" 2>/dev/null
 }
@@ -91,9 +92,9 @@ case $copy_to in
   /*)
     # A disk may be at one host only.
     if ! has_own_disk "$copy_to"; then
-      ## A host that never had the disk reports `absent`. One that has lost it fails.
+      ## A host that is known to have had the disk fails. Any other reports `absent`.
       case $how$state in
-        begin* | absent | nowabsent) report absent "There is no disk of its own at $copy_to"; exit "$status" ;;
+        begin* | absent | nowabsent | '' | now) report absent "There is no disk of its own at $copy_to"; exit "$status" ;;
       esac
       fail "There is no disk at $copy_to now. Mount it again"
     fi

@@ -12,6 +12,7 @@ import snapshotTemplate from './snapshot-timer.sh';
  * It reads shell variables from the file `settings` in its folder. It keeps its last result in `last`, which every user can read:
  * - `STATE SECONDS SENTENCE`, where the state is `ok`, `failed`, or `unready` until a first run has succeeded
  * - `saved SECONDS BYTES PATH`, for the newest good snapshot
+ * - `pruned: COUNT`, if the run has deleted snapshots early, which its sentence names
  */
 export const SNAPSHOT_SCRIPT = fillScript(snapshotTemplate, {
   SNAPSHOTS_FOLDER: SNAPSHOTS.folder,

@@ -1,7 +1,7 @@
 #!/bin/sh
 # shellcheck disable=SC2154 # Variables come from the file `settings`.
 # Written by etcd-wizard. Saves the data of this host's member when it is time. A snapshot gets its name once it is verified, and only
-# then are the oldest ones deleted. To save one at once: sudo @SNAPSHOTS_FOLDER@/save.sh now
+# then are the oldest ones deleted, unless it cannot be written beside them. To save one at once: sudo @SNAPSHOTS_FOLDER@/save.sh now
 set -u
 @FIXED_PATH@
 umask 077
@@ -14,13 +14,15 @@ state=$PWD
 . ./settings
 . ../../../hosts/scripts/enter.sh
 . ../../../hosts/scripts/find-tools.sh
+. ../../../hosts/scripts/replace-file.sh
 . ./disk-guard.sh
 ## From find-tools.sh: `find_tools` sets $etcdctl, $restore (reads snapshot files), $as (not empty if they run under another
 ## account) or $missing (the error). `plain` runs them, `give` hands a folder to their account, and `free` prints free kB.
 ## $how: `first` during setup, `now` by hand, empty from the timer. $work: the temporary folder. $unread: why etcd cannot read the
 ## new snapshot. $saved, $bytes, $file: time, size and path of the newest good snapshot, read from the result file `last`.
 ## $said always holds the output of the latest command. $is_new: not empty until a run has succeeded since the setup.
-how=${1-} work= unread= saved= bytes= file= said= is_new=
+## $pruned and $pruned_count: the names and the number of the snapshots that this run has deleted early.
+how=${1-} work= unread= saved= bytes= file= said= is_new= pruned= pruned_count=0
 { { read -r said _ && read -r _ saved bytes file; } <last; } 2>/dev/null
 [ "$how" != first ] && [ "$said" != unready ] || is_new=yes
 has_disk=yes
@@ -38,10 +40,12 @@ trap 'exit 1' HUP INT TERM
 
 # report STATE TEXT: for etcd-wizard and for the journal.
 report() {
+  set -- "$1" "${pruned:+Deleted early to make room: $pruned. }$2"
   {
     printf '%s %s %s\n' "$1" "$(date +%s)" "$2"
     [ -z "$file" ] || printf 'saved %s %s %s\n' "$saved" "$bytes" "$file"
-  } >"$state/last.new" && chmod 644 "$state/last.new" && mv -f "$state/last.new" "$state/last"
+    [ -z "$pruned" ] || printf 'pruned: %s\n' "$pruned_count"
+  } | replace_file "$state/last" 644
   printf '%s\n' "$2" >&2
   [ -n "${INVOCATION_ID-}" ] || logger -t @SNAPSHOTS_UNIT@ -- "$2" 2>/dev/null
 }
@@ -60,8 +64,8 @@ fi
 
 # has_cron: something starts this script every hour.
 . ../../../hosts/scripts/has-cron.sh
-[ -z "$how" ] || [ -z "$is_new" ] || has_cron ||
-  fail 'No cron runs here, so nothing would be saved later. On Alpine: rc-update add crond; rc-service crond start'
+check_cron() { [ -z "$how" ] || has_cron || fail "No cron runs here, so nothing would be saved later. $(explain_cron)"; }
+[ -z "$is_new" ] || check_cron
 
 allow_writes "$folder"
 # On the system's disk the folder is made only once: it may stand for a disk that was mounted by hand.
@@ -96,11 +100,10 @@ said=$(mkdir -- "./.$prefix.$$" 2>&1) && cd -P -- "./.$prefix.$$" || fail "$fold
 work=.$prefix.$$
 
 . ./list-lasting.sh
-## prune KB: deletes the oldest snapshots, so that $keep remain besides the lasting ones. On etcd's disk it goes on until KB are
-## free, but spares the latest. $short is what still lacks; it is counted, because some file systems show freed space late.
+## prune KB ACTION: runs ACTION on the oldest snapshots, so that $keep remain besides the lasting ones. On etcd's disk it goes on
+## until KB are free, but spares the latest. $room is the free kB; it is counted, because some file systems show freed space late.
 prune() {
-  there=$(free ..)
-  short=$(($1 - ${there:-0}))
+  goal=$1 action=$2
   day='[0-9][0-9][0-9][0-9][0-9][0-9][0-9][0-9]' time='[0-9][0-9][0-9][0-9][0-9][0-9]'
   set -- "../$prefix"-${day}T${time}Z-r*-*.db
   surplus=$(($# - keep))
@@ -109,14 +112,18 @@ prune() {
   [ -f "../$latest" ] || for old; do latest=${old##*/}; done
   lasting=$({ printf '%s\n' "$@" | cut -c 4- | grep -vxF -e "$latest"; printf '%s\n' "$latest"; } | list_lasting)
   for old; do
-    [ "$surplus" -gt 0 ] || { [ -n "$is_shared" ] && [ "$short" -gt 0 ]; } || break
+    [ "$surplus" -gt 0 ] || { [ -n "$is_shared" ] && [ "$room" -lt "$goal" ]; } || break
     [ "${old##*/}" != "$latest" ] || continue
     case $lasting in
       *"${old##*/}"*) ;;
-      *) freed=$(stat -c %s -- "$old") && rm -f -- "$old" && short=$((short - freed / 1024)) ;;
+      *) freed=$(stat -c %s -- "$old") && "$action" "$old" && room=$((room + freed / 1024)) ;;
     esac
     surplus=$((surplus - 1))
   done
+}
+delete() {
+  rm -f -- "$1" || return
+  [ "$surplus" -gt 0 ] || pruned=${pruned:+$pruned, }${1##*/} pruned_count=$((pruned_count + 1))
 }
 
 ## Tells `find_tools` that the programs must reach the running member, which rules out those from an image.
@@ -141,8 +148,10 @@ ask --command-timeout 60s get etcd-wizard --keys-only >/dev/null || fail "The cl
 pool() { df -Pk -- "$1" 2>/dev/null | sed -n '$ { s/ .*//; s|^\([^/][^/]*\)/.*|\1|; p; }'; }
 is_shared=yes
 [ ! -d "${data-}" ] || [ "$(stat -L -c %d -- "$data")" = "$(stat -c %d ..)" ] || [ "$(pool "$data")" = "$(pool ..)" ] || is_shared=
-## In kB. $reserve stays free on etcd's disk after a run, and $needed must be free before it.
-reserve=0 needed=$((size / 1024 + 131072))
+## In kB. $writing must be free while the file is written, and $reserve on etcd's disk after the run. Both are met if $needed are
+## free before it.
+writing=$((size / 1024 + 131072))
+reserve=0 needed=$writing
 if [ -n "$is_shared" ]; then
   # etcd stops when its disk is full. Its log takes 512 MiB, and a defragmentation the size of the database.
   reserve=$((size / 1024 + 524288))
@@ -150,17 +159,19 @@ if [ -n "$is_shared" ]; then
   [ -f "../${file##*/}" ] && growth=$((size - bytes)) || growth=$size
   needed=$((reserve + (growth > 0 ? growth / 1024 : 0)))
 fi
-# Fewer may be wanted by now.
-## `keep` may have been lowered since the last run, so pruning first may free enough.
-there=$(free ..)
-[ "${there:-0}" -ge "$needed" ] || { prune "$needed"; [ "$short" -le 0 ]; } ||
-  fail "$folder has $(((needed - short) / 1024)) MiB free, and $((needed / 1024 + 1)) are needed. Free up space, or put the snapshots on another disk"
+room=$(free ..)
+room=${room:-0}
+# Guard: nothing is deleted unless that makes enough room for the new snapshot. The subshell only counts.
+(prune "$needed" :; [ "$room" -ge "$needed" ]) ||
+  fail "$folder has $((room / 1024)) MiB free, and $((needed / 1024 + 1)) are needed. Free up space, or put the snapshots on another disk"
 if [ "$how" = first ] && [ "$size" -gt 16777216 ]; then
   # All hosts are set up at once, and would keep the disks of all members busy.
   report ok 'The first snapshot follows within two hours.'
   exit 0
 fi
 
+[ "$room" -ge "$writing" ] || prune "$writing" delete
+room=$((room - size / 1024))
 stamp=$(date -u +%Y%m%dT%H%M%SZ) now=$(date +%s)
 ask snapshot save db >/dev/null || fail "The member did not send its data: $(why)"
 said=$(within "$restore" snapshot status db -w json) || unread=$(why)
@@ -174,7 +185,8 @@ sum=$(head -c $((size - 32)) db | sha256sum)
 revision=$(printf '%s\n' "$said" | sed -n 's/.*"revision":\([0-9]*\).*/\1/p')
 sum=$(sha256sum <db | cut -c 1-12)
 name=$prefix-$stamp-r${revision:-0}-$sum.db
-chmod 600 db && mv -- db "../$name" && sync .. || fail "$folder cannot be written to"
+chmod 600 db && flush db && mv -- db "../$name" && flush .. || fail "$folder cannot be written to"
 saved=$now bytes=$size file=$folder/$name
-prune "$reserve"
+prune "$reserve" delete
+check_cron
 report ok "Saved revision ${revision:-0}."

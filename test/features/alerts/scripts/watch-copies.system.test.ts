@@ -34,6 +34,13 @@ describe('hosts that copy their snapshots elsewhere', () => {
     expect(await readTitles()).toEqual(['homelab: Resolved: homelab has no recent off-site copy of a snapshot.']);
   });
 
+  it('write nothing about results that a power cut has emptied', async () => {
+    await copy('pi1', 'backup@nas:/srv', FAILED);
+    for (const file of ['last', 'copied']) await writeFile(at('pi1', 'snapshots', file), '');
+    await watch(4);
+    expect(await readSent()).toEqual([]);
+  });
+
   it('leave it to the host that has the disk', async () => {
     for (const host of ['pi1', 'pi3']) await copy(host, '/mnt/usb', 'absent 1 There is no disk of its own at /mnt/usb');
     await copy('pi2', '/mnt/usb', 'failed 1 There is no disk at /mnt/usb now. Mount it again', late());

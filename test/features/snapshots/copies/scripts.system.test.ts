@@ -186,6 +186,19 @@ describe.each(versions)('the restic of %s', { timeout: 60_000 }, (_, programs) =
       expect((await copy()).stderr).toContain('Copied homelab-pi1-');
     });
 
+    it('and deletes no old copy for a new one that fails', async () => {
+      const to = await mkdtemp(join(disk, 'failing-'));
+      await setUp(to);
+      await save(500_000);
+      await copy('begin');
+      await save(500_001);
+      await copy();
+      await appendFile(at('snapshots/settings'), 'copy_keep=1\n');
+      await writeFile(await save(500_002), 'other data');
+      expect(await copy()).toMatchObject({ code: 1 });
+      expect(await readdir(join(to, 'homelab/snapshots'))).toHaveLength(2);
+    });
+
     it('and removes the lock of another host with the same name only when it is hours old', async () => {
       const to = await mkdtemp(join(disk, 'locked-'));
       const listLocks = () => readdir(join(to, 'homelab/locks'));
@@ -230,6 +243,10 @@ describe.each(versions)('the restic of %s', { timeout: 60_000 }, (_, programs) =
       await setUp(to);
       await save(500_000);
       await copy('begin');
+      expect(await result()).toMatchObject({ state: 'absent' });
+      // A power cut has emptied the result.
+      await writeFile(at('snapshots/copied'), '');
+      await copy();
       expect(await result()).toMatchObject({ state: 'absent' });
       await mkdir(to);
       expect(await copy()).toMatchObject({ code: 0 });

@@ -21,6 +21,7 @@ import { parseSnapshotName } from '../../../../src/etcd/snapshot-file.ts';
 import { readHostSnapshot } from '../../../../src/features/snapshots/schedule/failure.ts';
 import { SNAPSHOT_SCRIPT } from '../../../../src/features/snapshots/schedule/script.ts';
 import { FIXED_PATH } from '../../../../src/hosts/scripts/path.ts';
+import { readLastResult } from '../../../../src/plan/timer-result.ts';
 import { shells, temporary } from '../../../hosts/shells.ts';
 import { run } from '../../../setup/process.ts';
 
@@ -153,7 +154,7 @@ describe.each(shells())('a host with $name', ({ use }) => {
   describe('with a database of 100 MiB', () => {
     const MIB = 1024 * 1024;
     /** A fake df: the disk has `room` MiB for snapshots. Each earlier snapshot takes 100 MiB. */
-    async function saveWith(room: number, revisions: number[], dataDir = host) {
+    async function saveWith(room: number, revisions: number[], { dataDir = host, how = 'now', isCutOff = false } = {}) {
       await setUpHost({ keep: 7, data: dataDir });
       await mkdir(folder, { recursive: true, mode: 0o700 });
       await writeFile(at('status'), `{"dbSize":${100 * MIB}}`);
@@ -165,7 +166,8 @@ describe.each(shells())('a host with $name', ({ use }) => {
       // BusyBox may prefer its own df to one on the PATH.
       const df = `df() { echo "disk$(stat -c %d "$3") 1 1 $(((${room} - 100 * $(ls ${folder} | wc -l)) * 1024)) 1% /"; }\n`;
       await writeFile(at('snapshots/settings'), df, { flag: 'a' });
-      const { code } = await save('now');
+      if (isCutOff) await writeFile(at('sent'), SNAPSHOT.subarray(0, -512));
+      const { code } = await save(how);
       return { code, left: (await list()).sort().map((name) => Number(/-r(\d+)-/.exec(name)?.[1])) };
     }
 
@@ -174,15 +176,37 @@ describe.each(shells())('a host with $name', ({ use }) => {
       ['drops the oldest to leave etcd room', 850, [1, 2, 3, 4, 5], 0, [5, 42]],
       ['replaces the only one', 720, [1], 0, [42]],
       ['spares those around a drop', 920, [8, 9, 1, 2, 3], 0, [9, 1, 42]],
-      ['spares the newest if no other fits', 650, [1, 2, 3], 1, [3]],
+      ['deletes none if all but the newest would not be enough', 650, [1, 2, 3], 1, [1, 2, 3]],
+      ['deletes none if those around a drop leave too little', 820, [8, 9, 1, 2, 3], 1, [8, 9, 1, 2, 3]],
+      ['deletes some first if the new file has no room', 750, [1, 2, 3, 4, 5, 6, 7], 0, [42]],
       ['takes no first one out of the room for etcd', 700, [], 1, []],
     ])('%s', async (_, room, revisions, code, left) => {
       expect(await saveWith(room, revisions)).toEqual({ code, left });
     });
 
+    it('deletes none for a snapshot that fails, or that the setup leaves to the timer', async () => {
+      const all = [1, 2, 3, 4, 5];
+      expect(await saveWith(850, all, { isCutOff: true })).toEqual({ code: 1, left: all });
+      expect(await saveWith(850, all, { how: 'first' })).toEqual({ code: 0, left: all });
+    });
+
+    it('names those that it deleted early, also if the snapshot then fails', async () => {
+      const listNamed = async () => (await last()).split('\n')[0]?.match(/(?<=Z-r)\d+/g);
+      await saveWith(850, [1, 2, 3, 4, 5]);
+      expect(await listNamed()).toEqual(['1', '2', '3', '4']);
+      expect(await last()).toMatch(/^pruned: 4$/m);
+      expect(await saveWith(750, [1, 2, 3, 4, 5, 6, 7], { isCutOff: true })).toEqual({
+        code: 1,
+        left: [3, 4, 5, 6, 7],
+      });
+      expect(await listNamed()).toEqual(['1', '2']);
+      await saveWith(2000, [1, 2, 3, 4, 5, 6, 7]);
+      expect(await listNamed()).toBeNull();
+    });
+
     it('neither reserves room nor drops any on another disk', async () => {
-      expect(await saveWith(550, [1, 2, 3], '/proc')).toEqual({ code: 0, left: [1, 2, 3, 42] });
-      expect(await saveWith(400, [1, 2, 3], '/proc')).toEqual({ code: 1, left: [1, 2, 3] });
+      expect(await saveWith(550, [1, 2, 3], { dataDir: '/proc' })).toEqual({ code: 0, left: [1, 2, 3, 42] });
+      expect(await saveWith(400, [1, 2, 3], { dataDir: '/proc' })).toEqual({ code: 1, left: [1, 2, 3] });
     });
   });
 
@@ -215,6 +239,22 @@ describe.each(shells())('a host with $name', ({ use }) => {
     await kept(at('elsewhere'));
     expect(await save('first')).toMatchObject({ code: 0 });
     expect(await list()).toHaveLength(1);
+  });
+
+  it('writes the snapshot and its result to the disk before they get their names', async () => {
+    const spy = (name: string) => `${name}() { echo "${name} $*" >>${at('calls')}; command ${name} "$@"; }\n`;
+    await writeFile(at('snapshots/settings'), spy('sync') + spy('mv'), { flag: 'a' });
+    expect(await save('first')).toMatchObject({ code: 0 });
+    expect(await readFile(at('calls'), 'utf8')).toMatch(
+      /^sync -- db\nmv -- db \S+\nsync -- \.\.\nsync -- \S+last\.new\nmv .*\/last\nsync -- \S+\/snapshots\n$/m,
+    );
+  });
+
+  it.each(['', '\0\0\0\0'])('takes a snapshot after a power cut has left %j as its result', async (result) => {
+    await save('first');
+    await writeFile(at('snapshots/last'), result);
+    expect(await save()).toMatchObject({ code: 0 });
+    expect(await last()).toMatch(/^ok /);
   });
 
   it('waits while etcd-wizard works on the host', async () => {
@@ -337,6 +377,44 @@ describe('a host that saves its data', () => {
     expect((await save('first')).code).toBe(hasCron ? 0 : 1);
     if (!hasCron) expect(await last()).toMatch(/^unready \d+ No cron runs here/);
     expect(readHostSnapshot(await last())?.path).toContain(hasCron ? 'homelab-pi1-' : name);
+  });
+
+  it.each([
+    ['Alpine', 'crond', 'apk', 'rc-update add crond default && rc-service crond start'],
+    [
+      'Alpine without its service',
+      '',
+      'apk',
+      'apk add busybox-openrc && rc-update add crond default && rc-service crond start',
+    ],
+    ['Debian', 'cron', 'apt-get', 'rc-update add cron default && rc-service cron start'],
+    [
+      'Debian without the package',
+      '',
+      'apt-get',
+      'apt-get install cron && rc-update add cron default && rc-service cron start',
+    ],
+    ['Gentoo', 'cronie', '', 'rc-update add cronie default && rc-service cronie start'],
+  ])('says how to start cron on %s', async (_, service, manager, command) => {
+    await setUpHost();
+    await save('first');
+    await rm(at('run/systemd'), { recursive: true });
+    await mkdir(at('init.d'));
+    if (service) await writeFile(at('init.d', service), '');
+    const script = (await readFile(at('snapshots/save.sh'), 'utf8'))
+      .replaceAll('/etc/init.d', at('init.d'))
+      .replace('/proc/[0-9]*', at('no-process'))
+      .replace(/command -v (apk|apt-get)/g, (_, name) => String(name === manager));
+    await writeFile(at('snapshots/save.sh'), script);
+    // A snapshot by hand is still taken.
+    await writeFile(at('revision'), '43');
+    expect(await save('now')).toMatchObject({ code: 1 });
+    expect(await list()).toHaveLength(2);
+    expect(
+      readLastResult(await last())
+        ?.text.split(': ')
+        .at(-1),
+    ).toBe(command);
   });
 
   it('removes what a power cut has left', async () => {
