@@ -15,6 +15,15 @@ import type { HostFacts } from '../base/facts.ts';
  */
 const DISK_FILE = '.etcd-wizard.disk';
 
+/** Where a repair without a profile keeps what it replaces. */
+export const BACKUP_HOME = '/var/backups';
+
+/** The separate disk on which that folder belongs. */
+export interface BackupDisk {
+  point: string;
+  isMounted: boolean;
+}
+
 export const getDiskFile = (disk: string): string => `${disk}/${DISK_FILE}`;
 
 /** Only plain mount points are awaited, because paths from hosts end up in files that root runs. */

@@ -1,11 +1,15 @@
 /** A data disk that is not mounted: no operation writes below its mount point, and the printed steps lose no acknowledged key. */
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { etcdBinaries } from '../setup/etcd.ts';
 import { must, waitFor } from '../setup/process.ts';
 import { release } from '../setup/release.ts';
+import { fix, runFix } from './hand-built/fix.ts';
+import { LAYOUTS as HAND_BUILT } from './hand-built/layouts.ts';
+import { buildBroken, type Case, listDoctorArguments, startLab } from './hand-built/repair.ts';
+import type { Host } from './host.ts';
 import { hasKubelet, installKubelet } from './kubelet.ts';
 import { Lab } from './lab.ts';
 import { type Outcome, readOutcome } from './outcome.ts';
@@ -380,5 +384,44 @@ describe('backups on a disk that is not mounted', { timeout }, () => {
     expect(renewal.code, renewal.output).toBe(0);
     await home.ssds[0]?.mount();
     expect(await runTimer()).toMatch(/^ok .*\n\/mnt\/ssd\/backups\/homelab\/.*\.db\n$/s);
+  });
+});
+
+describe('without the disk of /var/backups', { timeout }, () => {
+  const expectDisk = (host: Host) =>
+    host.sh(`rm -rf /var/backups; mkdir /var/backups; echo 'tmpfs /var/backups tmpfs noauto 0 0' >>/etc/fstab`);
+  const listWritten = (host: Host) => host.sh('ls -A /var/backups');
+
+  it('a client’s files are neither replaced nor moved aside', async () => {
+    const lab = await Lab.start({ hosts: 1 });
+    onTestFinished(() => lab.stop());
+    const host = lab.host(0);
+    await runWizard(lab, `profile import ${await lab.controller.profile()} --yes`);
+    await runWizard(lab, 'replay homelab --yes');
+    await runWizard(lab, 'handoff etcdctl homelab --install --yes');
+    await host.sh('echo "# mine" >/etc/profile.d/etcdctl.sh');
+    await expectDisk(host);
+    const lines = ['handoff etcdctl homelab --install --yes', 'handoff etcdctl homelab --disconnect pi1 --yes'];
+    for (const line of lines) {
+      const { code, output } = await readOutcome(lab, line);
+      expect([code !== 0, await listWritten(host)], output).toEqual([true, '']);
+      expect(output).toContain('not mounted at /var/backups');
+    }
+    await host.sh('mount /var/backups');
+    for (const line of lines) await runWizard(lab, line);
+    expect(await listWritten(host)).toContain('etcd-wizard');
+  });
+
+  it('a repair without a profile waits for it', async () => {
+    const lab = await startLab(HAND_BUILT.variables);
+    onTestFinished(() => lab.stop());
+    const given: Case = { faults: [['no SANs', 'peer']] };
+    const cluster = await buildBroken(lab, HAND_BUILT.variables, given);
+    for (const host of lab.hosts) await expectDisk(host);
+    const refused = await runFix(lab, listDoctorArguments(lab, given, 'pat'));
+    expect(refused.stdout + refused.stderr).toContain('/var/backups');
+    expect(await Promise.all(lab.hosts.map(listWritten))).toEqual(['', '', '']);
+    for (const host of lab.hosts) await host.sh('mount /var/backups');
+    await fix(cluster, given);
   });
 });

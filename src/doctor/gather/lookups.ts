@@ -7,6 +7,7 @@ import { getErrorCode } from '../../base/errors.ts';
 import type { FactQuestions, HostFacts } from '../../base/facts.ts';
 import { t } from '../../base/language.ts';
 import { forEachHost, unlessAborted } from '../../base/parallel.ts';
+import { BACKUP_HOME } from '../../etcd/data-disk.ts';
 import { stripBrackets } from '../../pki/hostname.ts';
 import { parseIp } from '../../pki/ip.ts';
 import { NO_ANSWER_CODE } from '../checks/dials.ts';
@@ -29,7 +30,7 @@ export function listHosts(members: readonly MemberUrls[]): { names: string[]; ad
 }
 
 /** The facts to collect from a host without a profile. */
-export const DEFAULT_QUESTIONS: Partial<FactQuestions> = { mounts: ['/'], services: ['etcd'] };
+export const DEFAULT_QUESTIONS: Partial<FactQuestions> = { mounts: ['/', BACKUP_HOME], services: ['etcd'] };
 
 /**
  * Adds the members' names and addresses to the facts to collect from a host: it resolves the names, and finds the

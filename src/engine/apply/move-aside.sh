@@ -6,10 +6,12 @@
 set -eu
 fail() { printf '%s\n' "$1" >&2; exit 1; }
 . ../../hosts/scripts/enter.sh
+. ../../hosts/scripts/backup-disk.sh
 ## `from` and `to` are the last parts of the two paths, for use inside their parent folders.
 from=./${1##*/} to=${2##*/}
 [ -e "$1" ] || exit 0
 [ ! -e "$2" ] || fail "$2 is there already"
+check_backup_disk "$2" >&2 || exit 1
 ## 077 is the umask for the folders that have to be created.
 enter_or_create "${2%/*}" 077 || exit 1
 exec 4<.

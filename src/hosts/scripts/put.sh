@@ -171,12 +171,14 @@ done <"$manifest"
 
 # Copies replaced files to the backup folder, unless it has an older copy already.
 backup=
+. ./backup-disk.sh
 save() {
   ## Arguments: the files of the current folder to back up. `kept` is the same path below the backup folder.
   [ -n "$backup" ] || return 0
   kept=$backup$PWD
   [ ! -d "$kept" ] || (cd "$kept" && sweep)
   [ $# -gt 0 ] || return 0
+  said=$(check_backup_disk "$kept") || fail "$said"
   { mkdir -p -- "$kept/$me.s" && chmod -- 0700 "$backup"; } || full "${backup%/*}" "$kept cannot be made"
   staged=$staged$NL$kept/$me.s
   cp -pP -- "$@" "$kept/$me.s/" || full "$kept" "the old files cannot be copied to $kept"
@@ -195,7 +197,8 @@ at=
 while IFS=$TAB read -r kind a b c d; do
   case $kind in set | end) [ -z "$at" ] || { save "$@"; set --; } ;; esac
   case $kind in
-    backup) backup=$a ;;
+    ## The final script may save files there, too.
+    backup) backup=$a; ! grep -qsF -- "$a" "$stage/after" || said=$(check_backup_disk "$a") || fail "$said" ;;
     set) at=$c type=$b; enter "$c"; folders=$folders$NL$PWD ;;
     file)
       flushing=$flushing$NL$PWD/$me.s/$a

@@ -68,7 +68,7 @@ export const hasFacts =
 export const onSsd = (
   mountPoints: { mounted: string[]; inFstab: string[]; units?: object },
   files: object = {},
-): Break => all(hasPart('dataDir', { realPaths: ['/mnt/ssd/etcd'] }), hasFacts({ mountPoints, files }));
+): Break => all(hasPart('dataDir', { realPaths: ['/mnt/ssd/etcd'] }), hasFacts({ mountPoints, mounts: [], files }));
 
 const DROP_IN = '/etc/systemd/system/etcd.service.d/10.conf';
 

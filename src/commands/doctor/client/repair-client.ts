@@ -20,7 +20,7 @@ import {
   formatStart,
 } from '../../../doctor/client/restart.ts';
 import { getUrlHost } from '../../../doctor/gather/addresses.ts';
-import { findWriters } from '../../../doctor/gather/client-check/writers.ts';
+import { inspectTargets } from '../../../doctor/gather/client-check/write-targets.ts';
 import { CLIENT } from '../../../doctor/queries.ts';
 import { isRepairable } from '../../../doctor/repair/plan/causes.ts';
 import type { FailingClient } from '../../../doctor/repair/plan/failing.ts';
@@ -234,8 +234,8 @@ export class TestedClient implements ClientUnderRepair {
     const isOfSavedCluster = fixes.test.cluster !== undefined;
     const memberFaults = isOfSavedCluster ? [] : fixes.memberFaults.filter(({ id }) => isRepairable(id));
     const host = this.#describeHost(fixes);
-    const writers = host.name === CLIENT ? undefined : await findWriters(this.transport, fixes, this.#signal);
-    return { ...fixes, memberFaults, host, writers };
+    if (host.name === CLIENT) return { ...fixes, memberFaults, host, writers: undefined };
+    return { ...fixes, memberFaults, host, ...(await inspectTargets(this.transport, fixes, this.#signal)) };
   }
 
   onPlan(repair: Repair): void {

@@ -1,6 +1,7 @@
 /** The extra evidence for a repair that starts from a failing client (`doctor --client`), and two queries over it. */
 
 import { t } from '../../../base/language.ts';
+import type { BackupDisk } from '../../../etcd/data-disk.ts';
 import type { ClientFix, ClientFixes } from '../../client/fixes.ts';
 import { describeLoginSteps } from '../../client/login-steps.ts';
 import type { Evidence, RepairHost } from '../../evidence.ts';
@@ -12,6 +13,7 @@ export interface FailingClient extends ClientFixes {
    * root.
    */
   writers: ReadonlyMap<string, string> | undefined;
+  backupDisk?: BackupDisk | undefined;
   /** The user lets the repair restart the client. */
   mayRestart?: boolean | undefined;
 }

@@ -9,13 +9,15 @@ import { uniq } from 'es-toolkit/array/uniq';
 import { uniqBy } from 'es-toolkit/array/uniqBy';
 import { t } from '../../../base/language.ts';
 import { quote } from '../../../base/quote.ts';
+import { BACKUP_HOME, type BackupDisk } from '../../../etcd/data-disk.ts';
 import type { MemberEvidence } from '../../evidence.ts';
+import { findMemberDisk, requireBackupDisk } from './backup-disk.ts';
 import type { Cluster, MemberChange } from './change.ts';
 import { areOnOneHost } from './shared-files.ts';
 import { asAccount, asRoot, toWord } from './shell.ts';
 import { type HostUndo, OUTDATED, type Task } from './task.ts';
 
-export const locateBackups = ({ stamp }: Pick<Cluster, 'stamp'>): string => `/var/backups/etcd-fix-${stamp}`;
+export const locateBackups = ({ stamp }: Pick<Cluster, 'stamp'>): string => `${BACKUP_HOME}/etcd-fix-${stamp}`;
 
 /**
  * A command that fails with the status `OUTDATED` unless all conditions hold.
@@ -77,6 +79,7 @@ export class HostRecord {
   readonly #sequence: HostSequence;
   readonly #change: MemberChange;
   readonly #folder: string;
+  readonly #disk: BackupDisk | undefined;
   readonly #inspectedAt: number;
   /** The number of this member's latest step on its host. */
   #latestStep = 0;
@@ -89,6 +92,8 @@ export class HostRecord {
     this.#sequence = sequence;
     this.#change = change;
     this.#folder = locateBackups(cluster);
+    const { failing } = cluster.evidence;
+    this.#disk = failing?.host.name === change.member.name ? failing.backupDisk : findMemberDisk(change.member);
     this.#inspectedAt = cluster.evidence.at;
   }
 
@@ -133,7 +138,7 @@ export class HostRecord {
   #checkState(): string[] {
     const files = uniqBy(this.#sequence.changes.flatMap(listWatchedFiles), ({ path }) => path);
     const hasNotRunYet = this.#asRoot(`test ! -e ${this.#locateScript(this.#latestStep)}`);
-    const conditions = [hasNotRunYet];
+    const conditions = [...requireBackupDisk(this.#change.member, this.#disk), hasNotRunYet];
     const { manager, clock } = this.#change.member;
     // The modification time of the drop-in folder changes with each new drop-in.
     const dropIns = manager?.kind === 'systemd' ? [toWord(`/etc/systemd/system/${manager.name}.service.d`)] : [];

@@ -4,6 +4,7 @@
  */
 
 import { t } from '../../../base/language.ts';
+import { findMemberDisk, requireBackupDisk } from './backup-disk.ts';
 import type { Cluster, MemberChange } from './change.ts';
 import { locateBackups } from './host-record.ts';
 import { describePresent } from './present.ts';
@@ -33,11 +34,13 @@ export function planSnapshot(changes: readonly MemberChange[], cluster: Cluster)
     );
   for (const { member } of changes.filter(isAnswering).toSorted((a, b) => rankHealth(b) - rankHealth(a))) {
     const save = saveSnapshot(describePresent(member, cluster), path, cluster);
-    if (save === undefined) continue;
+    const disk = findMemberDisk(member);
+    if (save === undefined || disk?.isMounted === false) continue;
     // Room for twice the database, plus the reserve.
     const databaseKb = (member.dataDir?.dbBytes ?? 0) / 1024;
     const neededKb = Math.ceil(2 * databaseKb) + RESERVE_KB;
     const commands = [
+      ...requireBackupDisk(member, disk),
       asRoot(member, `mkdir -p -m 700 ${folder}`),
       `test $(${asRoot(member, `df -Pk ${folder}`)} | tail -n 1 | xargs | cut -d " " -f 4) -gt ${neededKb}`,
       ...save,

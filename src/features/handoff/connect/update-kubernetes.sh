@@ -116,6 +116,8 @@ command -v kubectl >/dev/null || fail 'Install kubectl on this host, then try ag
 server=$(read_flag advertise-address)
 case $server in *:*) server="[$server]" ;; esac
 server=$server:$(read_flag secure-port)
+. ../../../hosts/scripts/backup-disk.sh
+check_backup_disk "$backups" >&2 || exit 1
 mkdir -p "$backups"
 for step; do
   case $step in

@@ -7,6 +7,8 @@ umask 077
 file=${1:?name the configuration file}
 section=$(cat @SECTION@)
 backups=/var/backups/etcd-wizard/@CLUSTER@/$(date -u +%Y%m%dT%H%M%SZ)
+. ../../../hosts/scripts/backup-disk.sh
+check_backup_disk "$backups" >&2 || exit 1
 ## The file is read and written as its owner, because that account could have made it a link to one of root's files.
 # With the rights of the file's owner, so that a link leads nowhere else.
 owner=$(stat -c %U -- "$file")
