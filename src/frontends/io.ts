@@ -70,7 +70,7 @@ export interface FeatureHooks {
   loadJobs(): Promise<HostJob[]>;
   createClientUpdater(access: ClientAccess, operation: Operation): Promise<ClientUpdater | undefined>;
   createHealthChecks(access: HealthAccess): Promise<FeatureCheck[]>;
-  /** @param folder default: next to the cluster's state @returns the snapshot's file */
+  /** @param folder on this computer; default: with a host's backups @returns the snapshot's place */
   saveBeforeUpgrade(
     io: CommandIo,
     run: ConvergeOptions,

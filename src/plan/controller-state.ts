@@ -116,7 +116,7 @@ export interface RescueRecord {
   survivors: string[];
   /** The survivor whose data was furthest ahead. */
   survivor: string;
-  /** Path of the snapshot. */
+  /** The snapshot: its name among the backups, or its path on this computer. */
   file: string;
   /** Set if a backup is restored because it is newer than the survivor's data: the survivor's revision. */
   survivorRevision?: number | undefined;

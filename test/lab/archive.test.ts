@@ -229,7 +229,10 @@ describe('guide 002: etcd from release archives', () => {
     for (const each of since) expect(each).toContain(`${LIB}/etcd-v${next.version}/etcd\n`);
     expect(await lab.host(0).sh('etcdutl version')).toContain(`etcdutl version: ${next.version}`);
     await expectNothingToDo(lab, 'k8s-etcd');
-    expect(await readdir(join(lab.controller.home, '.local/state/etcd-wizard/k8s-etcd/snapshots'))).toHaveLength(2);
+    const { backups } = JSON.parse((await lab.run(['snapshot', 'list', 'k8s-etcd', '--json'])).stdout);
+    const beforeUpgrades = backups.filter(({ name }: { name: string }) => /^k8s-etcd-\d/.test(name));
+    expect(beforeUpgrades.map(({ hosts }: { hosts: string[] }) => hosts.length)).toEqual([1, 1]);
+    expect((await lab.controller.exec('find', ['.local', '-name', '*.db'])).stdout).toBe('');
     expect(await Promise.all(lab.hosts.map(describeProcess))).toEqual(since);
   });
 

@@ -12,6 +12,10 @@ it(
     survive(
       { lost: 'dead', survivor: 'rebooted', certificates: 'valid', computer: 'the same' },
       async (lab, computer) => {
+        expect((await computer.exec('grep', ['-rl', 'kept/1', '.local'])).stdout).toBe('');
+        const kept = (await lab.host(0).sh('cd /var/backups/etcd-snapshots/homelab && ls homelab-2*.db')).trim();
+        expect(await runOn(computer, 'snapshot', 'show', kept, '--compare', 'homelab')).toContain('kept/');
+
         const refused = await expectOutcome(lab, 'rescue homelab --yes', 1);
         expect(refused).toMatchObject({ error: { code: 'preflight' }, next: ['etcd-wizard doctor homelab --fix'] });
 

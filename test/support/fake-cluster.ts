@@ -294,6 +294,14 @@ export class FakeCluster extends Home {
     );
   }
 
+  /** The names of the snapshots among a host's backups. */
+  listBackups = (name: Name): string[] =>
+    [...this.hosts[name].files.keys()].flatMap((path) => /^\/var\/backups\/.*\/([^/]+\.db)$/.exec(path)?.[1] ?? []);
+
+  /** The files below this home that hold a database, also unfinished ones. */
+  listLocalDatabases = async (): Promise<string[]> =>
+    (await readdir(this.path, { recursive: true })).filter((path) => /\.db$|\.etcd-wizard-snapshot/.test(path));
+
   /** What the next run finds on the hosts. */
   refresh(): void {
     for (const name of NAMES) this.#report(name);
@@ -325,7 +333,7 @@ export class FakeCluster extends Home {
     }
     const [, run] = this.#scripts.find(([part]) => script.includes(part)) ?? [];
     if (!run) this.hosts[name].changes.push(`run ${[script.trimEnd().split('\n').at(-1), ...args].join(' ')}`);
-    const result = (await run?.(name, args)) ?? {};
+    const result = (await run?.(name, args, input)) ?? {};
     this.#report(name);
     return typeof result === 'string' ? { stdout: result } : result;
   }

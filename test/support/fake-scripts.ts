@@ -1,5 +1,6 @@
 /** What scripts do on the hosts of the fake cluster. */
 
+import { basename } from 'node:path';
 import { SWITCH_SCRIPT } from '../../src/engine/apply/archive.ts';
 import SEND_SCRIPT from '../../src/engine/apply/archive-send.sh';
 import HURRY_STOP from '../../src/engine/apply/hurry-stop.sh';
@@ -13,6 +14,8 @@ import {
   PROGRAM_FOLDER,
   PROGRAMS,
 } from '../../src/etcd/release.ts';
+import { KEEP_BACKUP } from '../../src/features/snapshots/backups/keep.ts';
+import { HOST_BACKUPS, MISSING } from '../../src/features/snapshots/backups/on-hosts.ts';
 import DISK_SCRIPT from '../../src/hosts/scripts/disk.sh';
 import READ_DATABASE from '../../src/hosts/scripts/read-database.sh';
 import { GUARD_FILE } from '../../src/plan/package-guard.ts';
@@ -27,7 +30,7 @@ export type Name = (typeof NAMES)[number];
 export const VERSION = '3.9.1';
 
 /** A script is recognized by a part of its text. */
-export type FakeScript = readonly [part: string, run: (name: Name, args: string[]) => unknown];
+export type FakeScript = readonly [part: string, run: (name: Name, args: string[], input: Buffer) => unknown];
 
 interface Cluster {
   hosts: Record<Name, MemoryHost>;
@@ -43,7 +46,29 @@ interface Members {
   note(name: Name, text?: string): void;
 }
 
+const listBackupScripts = ({ hosts }: Cluster): FakeScript[] => [
+  [
+    KEEP_BACKUP,
+    (name, [folder, file], bytes) => {
+      hosts[name].changes.push(`keep ${file}`);
+      hosts[name].files.set(`${folder}/${file}`, { text: '', bytes });
+      return `${folder}/${file}\n`;
+    },
+  ],
+  [
+    HOST_BACKUPS,
+    (name, [folder, file]) => {
+      const { files } = hosts[name];
+      if (file)
+        return { stdout: files.get(`${folder}/${file}`)?.bytes, code: files.has(`${folder}/${file}`) ? 0 : MISSING };
+      const backups = [...files].filter(([path]) => path.startsWith(`${folder}/`));
+      return backups.map(([path, { bytes }]) => `${bytes?.length} ./${basename(path)}\n`).join('');
+    },
+  ],
+];
+
 export const listScripts = (cluster: Cluster, { start, note }: Members): FakeScript[] => [
+  ...listBackupScripts(cluster),
   // The health check of the data folders finds nothing.
   ['is_gone()', () => ''],
   [

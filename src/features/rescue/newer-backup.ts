@@ -32,6 +32,21 @@ export interface BackupSearch {
   findings: Findings;
 }
 
+/** Opens a file or a backup, and asks only the hosts that take part. The caller releases it. @throws WizardError */
+export function openBackup(
+  { io, loaded: { profile }, reference, options, run }: Rescue,
+  transports: ReadonlyMap<string, Transport>,
+  name: string,
+): Promise<DataFile> {
+  return fetchBackup({ ...io, signal: run.signal }, name, {
+    profile: { ...profile, hosts: profile.hosts.filter((host) => transports.has(host.name)) },
+    reference,
+    options,
+    questions: run.interaction,
+    report: (text) => run.emit({ type: 'note', text, transient: true }),
+  });
+}
+
 /** @throws WizardError `interrupted`, or the reason why a newer kit cannot be opened */
 export async function findNewerBackup(
   rescue: Rescue,
@@ -44,13 +59,6 @@ export async function findNewerBackup(
   const request = { profile, options, questions: run.interaction };
   const { backups, hosts, copies } = await findBackups(io, { ...request, opened: transports }, COPIES_MS);
   const token = getToken(profile, await state.read());
-  const open = (name: string) =>
-    fetchBackup(io, name, {
-      ...request,
-      profile: { ...profile, hosts: profile.hosts.filter((host) => transports.has(host.name)) },
-      reference: rescue.reference,
-      report: (text) => run.emit({ type: 'note', text, transient: true }),
-    });
 
   let best: { file?: DataFile; revision: number } = { revision: survivorData.revision };
   const rejectedBackups: RejectedBackup[] = [];
@@ -61,7 +69,7 @@ export async function findNewerBackup(
     if (backup.revision <= best.revision || (isRemote && skipsDownloads)) continue;
     let file: DataFile | undefined;
     try {
-      file = await open(backup.path ?? backup.name);
+      file = await openBackup(rescue, transports, backup.path ?? backup.name);
       const content = await inspectSnapshotFile(file);
       if (hasSameHistory(content, survivorData, token)) {
         if (content.revision <= best.revision) continue;

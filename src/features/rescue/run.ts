@@ -1,5 +1,5 @@
 /**
- * `rescue`: saves the newest data that is left as a snapshot (salvage.ts), and restores it on the remaining hosts (rebuild.ts).
+ * `rescue`: takes a snapshot of the newest data that is left (salvage.ts), and restores it on the remaining hosts (rebuild.ts).
  */
 
 import { WizardError } from '../../base/errors.ts';
@@ -16,6 +16,7 @@ import { type Converge, type OperationRequest, planRequest } from '../../runner/
 import { ClusterState } from '../../state/cluster.ts';
 import { readLostHosts } from '../../state/lost-hosts.ts';
 import { readUnappliedEdits } from '../../state/unapplied-edits.ts';
+import { keepOnHosts } from '../snapshots/backups/keep.ts';
 import { releaseData } from '../snapshots/file/data-file.ts';
 import { CONTROL_PLANE_RESTORE } from '../snapshots/restore/control-plane.ts';
 import { convergeWithOffer } from '../snapshots/restore/offer-new-ca.ts';
@@ -101,24 +102,29 @@ async function rescueCluster(rescue: Rescue, converge: Converge): Promise<RunEnd
 
 async function restoreSalvage(rescue: Rescue, { salvage, interrupted }: Rebuild, converge: Converge): Promise<RunEnd> {
   const { gone, survivor, survivorRevision, file } = salvage.decisions;
-  // The need for a rescue is checked again after the confirmation: hosts may have come back while the data was read, or while
-  // the plan was on the screen.
+  const { newSnapshot } = salvage;
+  let places: string[] | undefined;
   let refusal: unknown;
-  const begin: Rebuild['begin'] = async (_context, transports) => {
-    await assertRescueNeeded(rescue, transports, interrupted).catch((thrown: unknown) => {
-      refusal = thrown;
+  const begin: Rebuild['begin'] = async (context, transports) => {
+    try {
+      // Hosts may have come back while the data was read, or while the plan was on the screen.
+      await assertRescueNeeded(rescue, transports, interrupted);
+      // An interrupted rescue continues with this snapshot, also if another host is lost meanwhile.
+      if (newSnapshot) places ??= await keepOnHosts(context, transports, newSnapshot, { copies: transports.size });
+    } catch (thrown) {
+      if (!context.signal.aborted) refusal = thrown;
       throw thrown;
-    });
+    }
   };
   const request = await buildRebuild(rescue, { salvage, interrupted, begin }, converge);
   const { outcome, summary, plan } = await convergeWithOffer(request, rescue, converge).catch((thrown: unknown) => {
     // A refusal is passed on unchanged, because the engine's version of it advises running the rescue again.
     throw refusal ?? thrown;
   });
+  if (outcome === 'declined') return { outcome, summary };
   const heading =
     survivorRevision === undefined ? t`The data from ${survivor} is saved in:` : t`The newest data is in:`;
-  const snapshotLines = [heading, `  ${file}`];
-  if (outcome === 'declined') return { outcome, summary: [...summary, ...snapshotLines] };
+  const snapshotLines = [heading, ...(places ?? [file]).map((place) => `  ${place}`)];
   // kubeadm adds the members of a control plane.
   const hostsToAdd = plan.findings.some(({ id }) => id === CONTROL_PLANE_RESTORE) ? [] : gone;
   return {

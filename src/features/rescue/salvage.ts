@@ -1,11 +1,10 @@
 /**
- * The first half of a rescue: chooses the data to restore, and saves it as a snapshot on this computer.
+ * The first half of a rescue: chooses the data to restore, and reads it into a temporary snapshot.
  *
  * Guard: a rescue takes the newest data. Every rescue compares the disks of the surviving members (snapshots/disk/furthest.ts)
  * and the known backups (newer-backup.ts) here.
  */
 
-import { isAbsolute } from 'node:path';
 import { WizardError } from '../../base/errors.ts';
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
@@ -18,19 +17,17 @@ import type { DataReading } from '../../plan/data-losses.ts';
 import type { Findings } from '../../plan/finding.ts';
 import { buildConnectOptions, withTransports } from '../../runner/connect-options.ts';
 import { withLastSeen } from '../../state/last-seen.ts';
-import { openLocalBackup } from '../snapshots/backups/fetch.ts';
-import { getRescueFolder } from '../snapshots/backups/find.ts';
-import { type DataFile, getFileName, getOrigin, keepCopy, releaseData } from '../snapshots/file/data-file.ts';
+import { type DataFile, getOrigin, releaseData } from '../snapshots/file/data-file.ts';
 import { isOfOtherCluster } from '../snapshots/file/own-data.ts';
 import { readSnapshotFile } from '../snapshots/file/read.ts';
 import type { SavedSnapshot } from '../snapshots/file/save.ts';
 import { getTemporaryTarget } from '../snapshots/file/spool.ts';
-import { captureSnapshot, recordMembers, reportSnapshot } from '../snapshots/file/take.ts';
+import { captureSnapshot, recordMembers } from '../snapshots/file/take.ts';
 import { formatCommand } from './command-line.ts';
 import type { Rescue } from './context.ts';
 import type { Interrupted } from './interrupted.ts';
 import { readLeftOut } from './left-out.ts';
-import { findNewerBackup } from './newer-backup.ts';
+import { findNewerBackup, openBackup } from './newer-backup.ts';
 import { pickOpen, type Survey, surveyHosts } from './survey.ts';
 
 type Transports = ReadonlyMap<string, Transport>;
@@ -44,6 +41,8 @@ interface ChosenData {
   findings: Findings;
   /** The snapshot that `decisions` names. The caller releases it. */
   data: DataFile;
+  /** Set if `data` was just read from a survivor, and so is not among the backups yet. */
+  newSnapshot?: SavedSnapshot;
 }
 
 export interface Salvage extends ChosenData {
@@ -108,34 +107,16 @@ async function reuseSnapshot(
   transports: Transports,
   { begunAt: _begunAt, startsOver: _startsOver, ...earlierDecisions }: Interrupted,
 ): Promise<ChosenData> {
-  const { io, loaded, options, run } = rescue;
-  const request = { cluster: loaded.profile.name, passphraseFile: options.passphraseFile, questions: run.interaction };
-  const report = (text: string) => run.emit({ type: 'note', text, transient: true });
-  const data = await openLocalBackup(io, earlierDecisions.file, { ...request, report });
+  const data = await openBackup(rescue, transports, earlierDecisions.file);
   const content = await readSnapshotFile(data);
   const { file: backup, findings } = await findNewerBackup(rescue, transports, content);
   if (backup === undefined) return { decisions: { ...earlierDecisions, gone }, data, answering, findings };
   await releaseData(data);
   const newerBackup = {
-    file: await keepBackup(rescue, backup),
+    file: getOrigin(backup),
     survivorRevision: earlierDecisions.survivorRevision ?? content.revision,
   };
   return { decisions: { ...earlierDecisions, gone, ...newerBackup }, data: backup, answering, findings };
-}
-
-/**
- * Saves the chosen data in the state folder, because an interrupted rescue continues with it. A dry run saves nothing.
- * @returns its path; in a dry run, its name
- */
-async function keepData({ io, loaded, options }: Rescue, data: DataFile, name: string): Promise<string> {
-  if (options.dryRun) return name;
-  return keepCopy(data, { folder: getRescueFolder(io, loaded.profile.name), folderOption: 'XDG_STATE_HOME' }, name);
-}
-
-/** Only a download is saved: a file or a kit on this computer can be opened again. @returns its path */
-async function keepBackup(rescue: Rescue, backup: DataFile): Promise<string> {
-  const origin = getOrigin(backup);
-  return isAbsolute(origin) ? origin : keepData(rescue, backup, getFileName(backup));
 }
 
 /**
@@ -159,17 +140,12 @@ async function readSurvivors(
     const { file: backup, findings } = await findNewerBackup(rescue, transports, saved);
     if (backup !== undefined) {
       await releaseData(saved.data);
-      const newerBackup = { file: await keepBackup(rescue, backup), survivorRevision: saved.revision };
+      const newerBackup = { file: getOrigin(backup), survivorRevision: saved.revision };
       return { decisions: { ...origin, ...newerBackup }, data: backup, answering, findings };
     }
-    // Named like a scheduled backup, so that the list of backups shows whose data it is.
-    const file = await keepData(rescue, saved.data, saved.file.replace(profile.name, `${profile.name}-${survivor}`));
-    const salvage = { decisions: { ...origin, file, logProblem }, answering, findings };
-    if (options.dryRun) return { ...salvage, data: saved.data };
-    await releaseData(saved.data);
-    await recordMembers(snapshotRun, saved);
-    reportSnapshot(snapshotRun, { ...saved, file });
-    return { ...salvage, data: file };
+    if (!options.dryRun) await recordMembers(snapshotRun, saved);
+    const decisions = { ...origin, file: saved.file, logProblem };
+    return { decisions, data: saved.data, newSnapshot: saved, answering, findings };
   } catch (thrown) {
     await releaseData(saved.data);
     throw thrown;

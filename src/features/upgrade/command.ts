@@ -18,7 +18,7 @@ export function defineUpgradeCommand(command: CliCommand): void {
       '--archive <file>',
       'release archive, as a file or URL; default: the profile’s archive with the new version in its name, or the official release',
     )
-    .option('--snapshots <dir>', 'directory for the snapshot; default: next to the cluster’s state')
+    .option('--snapshots <dir>', 'save the snapshot in this local directory, not on a host')
     .dryRunOption()
     .runs((io, profile: string, options: UpgradeOptions) => upgradeOperation.run(io, profile, options));
 }

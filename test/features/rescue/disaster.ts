@@ -1,5 +1,5 @@
 /** Lost hosts, stopped members and their disks in the fake cluster. */
-import { readdir, writeFile } from 'node:fs/promises';
+import { writeFile } from 'node:fs/promises';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
@@ -137,7 +137,10 @@ export class Disaster extends FakeCluster {
     pi1.routes.set(`${ADDRESSES[name]}:${PORTS.client}`, (server.address() as AddressInfo).port);
   }
 
-  listRescued = (): Promise<string[]> => readdir(join(this.state.folder, 'rescued')).catch(() => []);
+  /** The snapshots that a rescue has left on pi1 or in the state folder. */
+  async listRescued(): Promise<string[]> {
+    return [...this.listBackups('pi1'), ...(await this.listLocalDatabases()).filter((path) => path.includes('/'))];
+  }
 
   /** Runs a command line with `--json`. */
   async try(line: string): Promise<Outcome> {

@@ -1,5 +1,6 @@
 /** A rescue that was interrupted, and hosts that come back. The hosts and etcd are fakes. */
-import { readFile } from 'node:fs/promises';
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { makeAuthority } from '../../health/cluster.ts';
 import { etcdServer } from '../../health/servers.ts';
@@ -19,6 +20,43 @@ async function interruptAt(script: string): Promise<void> {
   await cluster.stopMembers('pi1');
   expect(await readRecord()).toMatchObject({ exchanges: true });
 }
+
+/** Moves the snapshot to where releases up to 2.0.0 saved it. @returns its path */
+async function moveToStateFolder(): Promise<string> {
+  const [name = ''] = cluster.listBackups('pi1');
+  const [onHost, folder] = [`/var/backups/etcd-snapshots/lab/${name}`, join(cluster.state.folder, 'rescued')];
+  const path = join(folder, name.replace('lab-', 'lab-pi1-'));
+  await mkdir(folder);
+  await writeFile(path, cluster.hosts.pi1.files.get(onHost)?.bytes ?? '');
+  cluster.hosts.pi1.files.delete(onHost);
+  return path;
+}
+
+describe('a rescue’s snapshot', () => {
+  it('is on the host, and never on this computer, also after an interruption', async () => {
+    await interruptAt(PLACE);
+    expect(await cluster.listLocalDatabases()).toEqual([]);
+    expect(await cluster.try('rescue lab --yes')).toMatchObject({ code: 0, snapshot: undefined });
+    expect(await cluster.listLocalDatabases()).toEqual([]);
+    expect(cluster.listBackups('pi1')).toHaveLength(1);
+  });
+
+  it('has to be stored before any data is touched', async () => {
+    await cluster.loseMajority();
+    cluster.failures.set('pi1', '.arriving');
+    expect(await cluster.try(RESCUE)).toMatchObject({ code: 1, changed: [], snapshot: undefined });
+    expect(await readRecord()).toBeUndefined();
+    expect(await cluster.listLocalDatabases()).toEqual([]);
+  });
+
+  variant('is taken from the state folder if release 2.0.0 began the rescue, and stays there', async () => {
+    await interruptAt(PLACE);
+    const [file, record] = [await moveToStateFolder(), await readRecord()];
+    await cluster.state.saveRestore(record?.rescue && { ...record, rescue: { ...record.rescue, file } });
+    expect(await cluster.try('rescue lab --yes')).toMatchObject({ code: 0, output: expect.stringContaining(file) });
+    expect(await cluster.listLocalDatabases()).toHaveLength(1);
+  });
+});
 
 describe('an interrupted rescue', () => {
   variant('reads the survivor again if its data is still in place', async () => {
@@ -95,6 +133,7 @@ describe('an interrupted rescue', () => {
     ['its data was moved aside', ' is there already'],
   ])('of release 1.4.0 is finished with newly restored data, after %s', async (_, script) => {
     await interruptAt(script);
+    await moveToStateFolder();
     // 1.4.0 wrote the same record without this field.
     const record = await readRecord();
     await cluster.state.saveRestore(record && { ...record, rescue: undefined });

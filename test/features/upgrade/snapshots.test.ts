@@ -1,12 +1,11 @@
 /** The snapshots before a change of etcd's version: of the data, and of Raft. */
-import { readdir } from 'node:fs/promises';
 import { describe, expect, it } from 'vitest';
 import type { Allowed } from '../../../src/plan/allowed.ts';
 import { planCluster } from '../../../src/plan/plan.ts';
 import { needsSnapshotFirst } from '../../../src/plan/upgrade-snapshot.ts';
 import { healthyWorld, stopMember, stopsOf } from '../../plan/fixtures.ts';
 import { FakeCluster } from '../../support/fake-cluster.ts';
-import { variants } from '../../support/variants.ts';
+import { variant, variants } from '../../support/variants.ts';
 
 /** The distribution has replaced etcd under the running members. */
 function plan(running: string, installed: string, allowed: Allowed = {}, stopped?: string) {
@@ -33,21 +32,40 @@ it.each<[string, Parameters<typeof plan>, savesData: boolean, raftMembers: strin
   ['a replay to 3.7', ['3.6.18', '3.7.5'], true, ''],
 ])('plans the snapshots for %s', (_, args, ...expected) => expect(plan(...args)).toEqual(expected));
 
+const MEMBERS = ['pi1', 'pi2', 'pi3'] as const;
+
 describe('on fake hosts', () => {
   const cluster = new FakeCluster('built');
 
-  it.each([
-    ['upgrade lab --snapshots kept', 'kept'],
-    ...variants(['replay lab', '.local/state/etcd-wizard/lab/snapshots']),
-  ])('"%s" saves the data once, and says where', async (command, folder) => {
+  async function upgrade(command: string) {
     cluster.candidate = '3.10.0';
-    if (command.startsWith('replay'))
-      for (const name of ['pi1', 'pi2', 'pi3'] as const) cluster.installed.set(name, '3.10.0');
+    if (command.startsWith('replay')) for (const name of MEMBERS) cluster.installed.set(name, '3.10.0');
     cluster.refresh();
-    const { code, stdout, stderr } = await cluster.run([...command.replace('kept', '~/kept').split(' '), '--yes']);
-    expect(code, stderr).toBe(0);
-    const files = await readdir(`${cluster.path}/${folder}`);
-    expect(files).toHaveLength(1);
-    expect(stdout).toContain(`${folder}/${files[0]}`);
+    const result = await cluster.run([...command.split(' '), '--yes']);
+    return { ...result, onHosts: MEMBERS.flatMap(cluster.listBackups), local: await cluster.listLocalDatabases() };
+  }
+
+  it.each(['upgrade lab', ...variants('replay lab')])(
+    '"%s" saves the data on one host, and says where',
+    async (line) => {
+      const { code, stdout, stderr, onHosts, local } = await upgrade(line);
+      expect({ code, local, copies: onHosts.length }, stderr).toEqual({ code: 0, local: [], copies: 1 });
+      expect(stdout).toContain(`:/var/backups/etcd-snapshots/lab/${onHosts[0]}`);
+    },
+  );
+
+  it('--snapshots saves it on this computer instead', async () => {
+    const { code, stdout, onHosts, local } = await upgrade('upgrade lab --snapshots ~/kept');
+    expect({ code, onHosts, local }).toEqual({ code: 0, onHosts: [], local: [expect.stringMatching(/^kept/)] });
+    expect(stdout).toContain(local[0]);
+  });
+
+  variant.each([
+    [MEMBERS.slice(0, 2), 0, ['pi1', 'pi2', 'pi3']],
+    [MEMBERS, 1, []],
+  ])('if %s cannot store it, the upgrade exits with %i', async (full, code, upgraded) => {
+    for (const name of full) cluster.failures.set(name, '.arriving');
+    expect(await upgrade('upgrade lab')).toMatchObject({ code, local: [] });
+    expect([...cluster.installed.keys()].sort()).toEqual(upgraded);
   });
 });

@@ -11,11 +11,8 @@ import type { Profile } from '../../../profile/schema.ts';
 import { getSchedule } from '../../../profile/snapshots-schema.ts';
 import { buildConnectOptions, withTransports } from '../../../runner/connect-options.ts';
 import { listKitFolders } from '../../../state/kits.ts';
-import { getUpgradeFolder } from '../before-upgrade.ts';
 import { type BackupRequest, listCopies } from '../copies/read.ts';
 import { type HostBackups, listOnHost } from './on-hosts.ts';
-
-export const getRescueFolder = ({ paths }: CommandIo, cluster: string): string => join(paths.state, cluster, 'rescued');
 
 /** A time limit for listing the off-site copies. restic retries for minutes, which would hold back the other backups. */
 export const COPIES_MS = 30_000;
@@ -91,8 +88,9 @@ async function findCopies(io: CommandIo, request: BackupRequest, limitMs: number
 export async function listLocalBackups(io: CommandIo, profile: Profile): Promise<Sighting[]> {
   const kits = (await listKitFolders(io)).map((folder) => listFolder(folder, profile, 'kit'));
   const found = await Promise.all([
-    listFolder(getUpgradeFolder(io, profile.name), profile, 'upgrade'),
-    listFolder(getRescueFolder(io, profile.name), profile, 'rescue'),
+    // Releases up to 2.0.0 saved snapshots in the state folder.
+    listFolder(join(io.paths.state, profile.name, 'snapshots'), profile, 'upgrade'),
+    listFolder(join(io.paths.state, profile.name, 'rescued'), profile, 'rescue'),
     ...kits,
     listFolder('.', profile),
   ]);

@@ -4,23 +4,22 @@ set -u
 LC_ALL=C; export LC_ALL
 fail() { printf '%s\n' "$1" >&2; exit 1; }
 . ../../../hosts/scripts/enter.sh
-folder=$1 name=$2
-## Exits with MISSING of on-hosts.ts if the folder or the named snapshot does not exist.
-[ -d "$folder" ] || exit @MISSING@
-enter "$folder"
-# As when saving: another account must not supply the data. On a network's disk root's files may belong to nobody.
-## The owner may be this user, nobody (65534), or an ID that has no account on this host.
-owner=$(stat -c %u .)
-case $owner in
-  "$(id -u)" | 65534) ;;
-  *) ! grep -q "^[^:]*:[^:]*:$owner:" /etc/passwd || fail "$folder does not belong to root" ;;
-esac
-if [ -n "$name" ]; then
-  [ -f "./$name" ] && [ ! -h "./$name" ] || exit @MISSING@
-  exec cat "./$name"
-fi
-for file in ./*.db; do
-  # A line break in a name would forge an entry.
-  case $file in *[![:print:]]*) continue ;; esac
-  if [ -f "$file" ] && [ ! -h "$file" ]; then printf '%s %s\n' "$(stat -c %s "$file")" "$file"; fi
+## keep-backup.sh uses the default folder if the chosen one is not available.
+name=$2 default=@DEFAULT@/${1##*/}
+if [ "$1" = "$default" ]; then set -- "$1"; else set -- "$1" "$default"; fi
+for folder; do
+  [ -d "$folder" ] || continue
+  enter "$folder"
+. ./check-owner.sh
+  if [ -n "$name" ]; then
+    [ ! -f "./$name" ] || [ -h "./$name" ] || exec cat "./$name"
+    continue
+  fi
+  for file in ./*.db; do
+    # A line break in a name would forge an entry.
+    case $file in *[![:print:]]*) continue ;; esac
+    if [ -f "$file" ] && [ ! -h "$file" ]; then printf '%s %s\n' "$(stat -c %s "$file")" "$file"; fi
+  done
 done
+## MISSING of on-hosts.ts.
+[ -z "$name" ] || exit @MISSING@

@@ -16,9 +16,9 @@ import type { Spool, Target } from '../file/spool.ts';
 import { findSnapshotFailure, type HostSnapshot, readHostSnapshot } from '../schedule/failure.ts';
 import template from './host-backups.sh';
 
-/** The script's exit code if the folder or file does not exist. */
+/** The script's exit code if the snapshot does not exist. */
 export const MISSING = 44;
-export const HOST_BACKUPS = fillScript(template, { MISSING });
+export const HOST_BACKUPS = fillScript(template, { MISSING, DEFAULT: DEFAULT_SCHEDULE.directory });
 
 export interface HostBackups {
   host: string;
@@ -38,15 +38,17 @@ export interface HostBackups {
 /** Turning backups off keeps the snapshots, so the default directory is searched then. */
 const getSettings = (profile: Profile) => profile.snapshots || DEFAULT_SCHEDULE;
 
+export const getBackupFolder = (profile: Profile): string => getSnapshotFolder(profile.name, getSettings(profile));
+
 /**
  * Runs host-backups.sh.
  * @param name of the snapshot to print; empty to list all
- * @returns undefined if the folder or the snapshot does not exist
+ * @returns undefined if the snapshot does not exist
  */
 async function runScript(transport: Transport, profile: Profile, name: string, options: ExecOptions) {
   const { code, stdout, stderr } = await transport.exec(HOST_BACKUPS, {
     ...options,
-    args: [getSnapshotFolder(profile.name, getSettings(profile)), name],
+    args: [getBackupFolder(profile), name],
     privileged: true,
     label: t`read the backups`,
   });
@@ -61,8 +63,11 @@ async function runScript(transport: Transport, profile: Profile, name: string, o
 /** Avoids asking for the sudo password of a host that has never taken a backup. */
 async function mayHaveBackups(transport: Transport, profile: Profile, signal: AbortSignal): Promise<boolean> {
   if (profile.snapshots) return true;
-  const args = [getSettings(profile).directory];
-  return (await transport.exec('test -d "$1"', { args, signal, label: t`read the backups` })).code === 0;
+  const { directory } = getSettings(profile);
+  const args = [directory, posix.dirname(directory)];
+  // Where the wizard has created /var/backups, only root can look into it.
+  const script = 'test -d "$1" || { test -d "$2" && test ! -x "$2"; }';
+  return (await transport.exec(script, { args, signal, label: t`read the backups` })).code === 0;
 }
 
 /** @throws WizardError only `interrupted` */

@@ -2,7 +2,7 @@
 
 import { type FileHandle, open, stat } from 'node:fs/promises';
 import { basename } from 'node:path';
-import { Spool, type Target } from './spool.ts';
+import { Spool } from './spool.ts';
 
 export type DataFile = string | Spool;
 
@@ -55,12 +55,4 @@ export async function* readFileParts(file: DataFile, report?: (sent: number) => 
   } finally {
     await close();
   }
-}
-
-/** Saves a copy that outlives the run. @returns its path @throws WizardError `state` */
-export async function keepCopy(file: DataFile, target: Target, name: string): Promise<string> {
-  const copy = await Spool.fill(target, (await statData(file)).size, async (spool) => {
-    for await (const part of readFileParts(file)) spool.write(part);
-  });
-  return copy.publish(name);
 }
