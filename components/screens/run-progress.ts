@@ -1,4 +1,5 @@
 /** Progress of a run, collected from its events. */
+import { formatSome } from '../../src/base/format.ts';
 import { t } from '../../src/base/language.ts';
 import type { RunEvent } from '../../src/plan/events.ts';
 import { getPhase, issuesCertificates, isVerified } from '../../src/plan/phases.ts';
@@ -66,6 +67,8 @@ export class RunProgress {
   #share: number | undefined;
   /** Notes that move to the log once a plan arrives or the run ends. */
   readonly #transientNotes: string[] = [];
+  /** The hosts that skipped an optional step, by that step and its reason. */
+  readonly #skipped = new Map<string, string[]>();
 
   /** @param now milliseconds of any clock */
   apply(event: RunEvent, now: number): void {
@@ -100,6 +103,8 @@ export class RunProgress {
         break;
       case 'finished':
         this.#logTransientNotes();
+        for (const [step, hosts] of this.#skipped) this.notes.push(t`Skipped on ${formatSome(hosts)}: ${step}`);
+        this.#skipped.clear();
         this.#finish(event.outcome);
         this.#logLongNotes();
     }
@@ -216,7 +221,11 @@ export class RunProgress {
     const time =
       elapsedMs === undefined ? '' : `${state === 'failed' ? t` after` : t` in`} ${formatElapsed(elapsedMs)}`;
     const end = { done: t`done`, failed: t`failed`, skipped: t`skipped` }[state];
-    this.#addToLog({ host: event.host, stream: 'end', line: `${end}${time}: ${title}${formatDetail(detail)}` });
+    const step = `${title}${formatDetail(detail)}`;
+    this.#addToLog({ host: event.host, stream: 'end', line: `${end}${time}: ${step}` });
+    // An optional step is skipped because it failed. Any other was not needed.
+    if (state === 'skipped' && planned?.isOptional)
+      this.#skipped.set(step, [...(this.#skipped.get(step) ?? []), event.host]);
   }
 
   #addToLog(entry: LogEntry): void {

@@ -196,3 +196,15 @@ test('only the note about a download moves to the log once the plan is made', ()
   progress.apply({ type: 'plan', plan: fakePlan() }, 1);
   expect(progress).toMatchObject({ notes: ['A key was installed.'], log: [{ line: 'Downloading etcd.' }] });
 });
+
+test.each([
+  ['names an optional step that was skipped, once for all hosts', true, [/pi10.*pi2.*back up: No cron/]],
+  ['does not name a step that was not needed', undefined, []],
+] as const)('the result %s', (_title, isOptional, notes) => {
+  const actions = HOSTS.map(
+    (host) => ({ id: `job:${host}`, kind: 'mend', host, title: 'back up', isOptional }) as Action,
+  );
+  const skips = actions.map(({ id, kind }) => step(id, kind, 'skipped', { detail: 'No cron runs here.' }));
+  const { progress } = play([{ type: 'plan', plan: { ...plan, actions } }, ...skips, end('healthy')]);
+  expect(progress.notes).toEqual(notes.map((note) => expect.stringMatching(note)));
+});
