@@ -235,16 +235,19 @@ async function finishesEarlierRun(options: ConvergeOptions): Promise<boolean> {
   return operations.some((entry) => isFinishedBy(options, entry));
 }
 
-/** @returns how many backups each host has in the folder; undefined if a host does not say */
+/** @returns how many scheduled backups each host has in the folder; undefined if a host does not say */
 export async function countBackups(
   members: Members,
   folder: string,
   signal: AbortSignal,
 ): Promise<number[] | undefined> {
-  const script = 'set -- "$1"/*.db; [ -e "$1" ] || set --; printf %s "$#"';
-  const options = { args: [folder], privileged: true, signal, label: t`count the backups` };
+  // Only their names have the host's.
+  const script = 'set -- "$1"/*-"$2"-*.db; [ -e "$1" ] || set --; printf %s "$#"';
+  const options = { privileged: true, signal, label: t`count the backups` };
   const results = await Promise.all(
-    [...members.values()].map((each) => each.exec(script, options).catch(() => undefined)),
+    [...members.values()].map((each) =>
+      each.exec(script, { ...options, args: [folder, each.host] }).catch(() => undefined),
+    ),
   );
   const counts = results.map((result) => Number.parseInt(`${result?.stdout}`, 10));
   return counts.some(Number.isNaN) ? undefined : counts;
