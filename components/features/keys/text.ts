@@ -1,6 +1,5 @@
 /** Formats folders, keys and values for the screens, the plain menu and the command. */
 
-import { isUtf8 } from 'node:buffer';
 import { clean } from '../../../src/base/clean.ts';
 import { formatCount, formatDuration } from '../../../src/base/format.ts';
 import { t } from '../../../src/base/language.ts';
@@ -58,7 +57,7 @@ function describeLease({ lease, leaseSeconds }: LiveKey): string {
   return leaseSeconds < 0 ? t`${id}, expired` : t`${id}, ${formatDuration(leaseSeconds * 1000)} left`;
 }
 
-export interface ValueText {
+interface ValueText {
   /** Has no control characters except line breaks and tabs. */
   text: string;
   /** The value is not text, so its bytes are escaped like those of a key's name. */
@@ -66,9 +65,10 @@ export interface ValueText {
   isRedacted: boolean;
 }
 
-export const isBinaryValue = (value: Buffer): boolean => !isUtf8(value) || value.includes(0);
+export const isBinaryValue = (value: Buffer): boolean =>
+  !Buffer.from(value.toString()).equals(value) || value.includes(0);
 
-export function formatValue(value: Buffer, maxBytes = value.length): ValueText {
+function formatValue(value: Buffer, maxBytes: number): ValueText {
   const isBinary = isBinaryValue(value);
   const original = value.toString(isBinary ? 'latin1' : 'utf8', 0, maxBytes);
   // Secrets are hidden first, because escapes would keep them from being recognized.
