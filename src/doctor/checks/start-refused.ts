@@ -2,7 +2,9 @@
 
 import type { LogLine } from '../evidence.ts';
 
-export const WAL_MISSING = /Start check: \S+ does not start: its write-ahead log is missing/;
+/** For a static pod, it is the kubelet that refuses (runtimes/static-pod/manifest.ts). */
+export const WAL_MISSING =
+  /Start check: \S+ does not start: its write-ahead log is missing|(?:failed for volume|unmounted volumes=)\W{1,4}etcd-start-check\b/;
 
 const matchRefusal = (reason: string): RegExp =>
   new RegExp(

@@ -103,6 +103,6 @@ else
   if is_busy; then rm -f -- "$refused"; else update_refusal; fi
   if read_refusal; then
     if [ "$reason" = left-out ]; then reason='was restored or rescued without it'; else reason='rejects its certificate'; fi
-    refuse "the cluster at $url $reason (recorded in $refused). If it is still a member, delete that file to ask again. If it was removed or left out, run this on the computer that manages the cluster to join again: etcd-wizard member add $cluster $member=$address"
+    refuse "the cluster at $url $reason (recorded in $refused). If it is still a member, delete that file to ask again. Otherwise run this on the computer that manages the cluster to join again: etcd-wizard member add $cluster $member=$address"
   fi
 fi
