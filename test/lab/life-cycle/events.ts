@@ -10,9 +10,9 @@ const drawHosts = ({ cluster: { members }, random }: StepContext): Host[] =>
 
 /** Runs the first `member` command that the plan prints. */
 async function followPlan({ cluster, change }: StepContext): Promise<void> {
-  const { stdout } = await cluster.lab.run(['plan', 'homelab'], { env: cluster.env });
-  const command = listPrinted(stdout).find(([first]) => first === 'member');
-  expect(command, stdout).toBeDefined();
+  const { stdout, stderr } = await cluster.lab.run(['plan', 'homelab'], { env: cluster.env });
+  const command = listPrinted(stdout + stderr).find(([first]) => first === 'member');
+  expect(command, stdout + stderr).toBeDefined();
   await change(...(command ?? []));
 }
 
