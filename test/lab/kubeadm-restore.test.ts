@@ -84,7 +84,7 @@ etcd: { local: { imageTag: ${await readVersion(DEFAULT_ETCD)}-0 } }
     await kubectl(lab.host(0), 'delete configmap precious --ignore-not-found');
     await kubectl(lab.host(0), 'create configmap later');
     const refusal = await run(`${findCommand(await run('snapshot list homelab'), 'snapshot restore')} --yes`, 1);
-    const printed = await run(findCommand(refusal, 'snapshot restore'));
+    const printed = await run(`${findCommand(refusal, 'snapshot restore')} --yes`);
     expect(printed).not.toMatch(/etcd\.version|too old/);
     for (const host of lab.hosts) await expectKubernetes(host, 'precious', 'later');
     expect(await Promise.all(lab.hosts.map(readOwnFiles))).toEqual(before);

@@ -6,7 +6,6 @@ import { formatOnHost, toRootCommands } from '../../../hosts/service-commands.ts
 import { type Findings, note } from '../../../plan/finding.ts';
 import type { ClusterView } from '../../../plan/view.ts';
 import type { LostHost } from '../../../state/lost-hosts.ts';
-import { KUBERNETES_EFFECTS } from '../../handoff/connect/kubernetes.ts';
 
 export const CONTROL_PLANE_RESTORE = 'control-plane-restore';
 
@@ -18,7 +17,7 @@ export function noteControlPlane({ hosts }: ClusterView, { leftOut = [] }: { lef
   if (nodes.length === 0) return [];
   return note(CONTROL_PLANE_RESTORE, nodes, {
     what: t`Only the data is replaced; etcd’s manifest stays kubeadm’s.`,
-    why: KUBERNETES_EFFECTS.restore ?? '',
+    why: '',
     remedy: [
       t`Restart Kubernetes, so that it uses the restored data:`,
       ...nodes.map(({ host, facts }) => `  ${formatOnHost(host, toRootCommands(facts, [RESTART]), facts)}`),
