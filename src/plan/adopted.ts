@@ -22,10 +22,10 @@ import type { ClusterView, HostView } from './view.ts';
 export const canServeWithoutTls = ({ adopted = {} }: Pick<ControllerState, 'adopted'>): boolean =>
   Object.values(adopted).some(({ isControlPlane }) => !isControlPlane);
 
-/** The client URLs of adopted members that still have their original configuration. */
+/** The client URLs of adopted members whose configuration a replay has yet to replace. */
 export const listAdoptedUrls = ({ adopted = {} }: Pick<ControllerState, 'adopted'>): string[] =>
-  Object.values(adopted).flatMap(({ settings }) =>
-    (settings['advertise-client-urls'] ?? '').split(',').filter(Boolean).map(normalizeUrl),
+  Object.values(adopted).flatMap(({ settings, isControlPlane }) =>
+    isControlPlane ? [] : (settings['advertise-client-urls'] ?? '').split(',').filter(Boolean).map(normalizeUrl),
   );
 
 /** The trusted CA files in an adopted member's settings. */

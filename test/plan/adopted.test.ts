@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { canServeBoth } from '../../src/etcd/versions.ts';
 import { createRenewal } from '../../src/features/certs/renew/operation.ts';
-import { listNoticeableChanges } from '../../src/plan/adopted.ts';
+import { listAdoptedUrls, listNoticeableChanges } from '../../src/plan/adopted.ts';
 import { planCluster } from '../../src/plan/plan.ts';
 import { describeCa } from '../../src/plan/rotation.ts';
 import type { Plan } from '../../src/plan/types.ts';
@@ -237,4 +237,10 @@ describe('what clients will notice', () => {
     expect(changes).toHaveLength(expected.length);
     for (const [index, pattern] of expected.entries()) expect(changes[index]).toMatch(pattern);
   });
+});
+
+it('a control plane’s record, which outlasts its lost members, gives no former endpoints', () => {
+  const settings = { 'advertise-client-urls': 'https://10.0.11.1:2379' };
+  expect(listAdoptedUrls({ adopted: { pi1: { settings } } })).toEqual(['https://10.0.11.1:2379']);
+  expect(listAdoptedUrls({ adopted: { pi1: { settings, isControlPlane: true } } })).toEqual([]);
 });
