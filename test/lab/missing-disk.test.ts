@@ -399,7 +399,7 @@ describe('without the disk of /var/backups', { timeout }, () => {
     await runWizard(lab, `profile import ${await lab.controller.profile()} --yes`);
     await runWizard(lab, 'replay homelab --yes');
     await runWizard(lab, 'handoff etcdctl homelab --install --yes');
-    await host.sh('echo "# mine" >/etc/profile.d/etcdctl.sh');
+    await host.sh('echo "# edited" >>/etc/profile.d/etcdctl.sh');
     await expectDisk(host);
     const lines = ['handoff etcdctl homelab --install --yes', 'handoff etcdctl homelab --disconnect pi1 --yes'];
     for (const line of lines) {
