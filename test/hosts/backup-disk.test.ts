@@ -28,7 +28,7 @@ function createHost(mounted: string[]) {
   const run = (script: string, args: string[], input = '') =>
     spawnSync('sh', ['-c', relocate(script), 'sh', ...args], { input, encoding: 'utf8' });
   const keep = (chosen: string, { sum = SUM, size = '1' } = {}) =>
-    run(KEEP_BACKUP, [`${root}/${chosen}/lab`, 'a.db', sum, size], DATA);
+    run(KEEP_BACKUP, [`${root}/${chosen}/lab`, 'a.db', sum, size, `${root}/data.snapshots`], DATA);
   const list = (name: string) => readdirSync(`${root}/${name}`, { recursive: true });
   return { root, relocate, run, keep, list };
 }
@@ -54,7 +54,7 @@ describe.runIf(process.platform === 'linux')('below /var/backups', () => {
     ['a replaced file', (host) => put(host, 'old')],
     ['what a bundle’s final script saves', (host) => put(host, 'new', `mkdir ${host.root}/backups/run`)],
     ['a file that is moved aside', ({ root, run }) => !run(MOVE_ASIDE, [`${root}/old`, `${root}/backups/a/b`]).status],
-    ['a snapshot', ({ keep }) => keep('backups/etcd-snapshots').status === 0],
+    ['a snapshot', ({ keep }) => keep('backups/etcd-snapshots').stdout.includes('/backups/')],
     [
       'Patroni’s configuration',
       ({ root, run }) => {
@@ -82,14 +82,22 @@ describe.runIf(process.platform === 'linux')('below /var/backups', () => {
   it('a new file needs no such disk', async () => expect(await put(createHost([]), 'new')).toBe(true));
 
   it.each([
-    ['the chosen folder', ['backups', 'usb'], 'usb'],
-    ['the default folder if the chosen one lacks its disk', ['backups'], 'backups/etcd-snapshots'],
+    ['the chosen folder', ['backups', 'usb'], 'usb/lab'],
+    ['the default folder if the chosen one lacks its disk', ['backups'], 'backups/etcd-snapshots/lab'],
+    ['a folder beside the data if both lack their disks', [], 'data.snapshots'],
   ])('a snapshot goes to %s, and is found again', (_, mounted, place) => {
     const { root, keep, run } = createHost(mounted);
     mkdirSync(`${root}/usb/lab`);
-    expect(keep('usb').stdout).toBe(`${root}/${place}/lab/a.db\n`);
-    const read = (name: string) => run(HOST_BACKUPS, [`${root}/usb/lab`, name]);
+    expect(keep('usb').stdout).toBe(`${root}/${place}/a.db\n`);
+    const read = (name: string) => run(HOST_BACKUPS, [`${root}/usb/lab`, `${root}/data.snapshots`, name]);
     expect([read('').stdout, read('a.db').stdout, read('b.db').status]).toEqual(['8 ./a.db\n', DATA, MISSING]);
+  });
+
+  it('a snapshot goes beside the data if the backups’ disk is full', () => {
+    const { root, run } = createHost(['backups']);
+    const fakeDf = 'df() { echo; case $PWD in */backups/*) echo - - - 9 ;; *) echo - - - 999999 ;; esac; }';
+    const args = [`${root}/backups/etcd-snapshots/lab`, 'a.db', SUM, '1', `${root}/data.snapshots`];
+    expect(run(`${fakeDf}\n${KEEP_BACKUP}`, args, DATA).stdout).toBe(`${root}/data.snapshots/a.db\n`);
   });
 
   it.each([

@@ -132,6 +132,7 @@ const RULES: Rule[] = [
       'src/hosts/scripts/sd-cards.sh',
       'src/hosts/scripts/facts-disks.sh',
       'src/hosts/scripts/facts-report.sh',
+      'src/runner/check-timers.ts',
     ],
   },
 ];

@@ -57,7 +57,7 @@ const listBackupScripts = ({ hosts }: Cluster): FakeScript[] => [
   ],
   [
     HOST_BACKUPS,
-    (name, [folder, file]) => {
+    (name, [folder, , file]) => {
       const { files } = hosts[name];
       if (file)
         return { stdout: files.get(`${folder}/${file}`)?.bytes, code: files.has(`${folder}/${file}`) ? 0 : MISSING };

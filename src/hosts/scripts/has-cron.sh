@@ -15,5 +15,5 @@ explain_cron() (
   elif command -v apt-get >/dev/null; then install='apt-get install cron && ' service=cron
   elif command -v apk >/dev/null; then install='apk add busybox-openrc && ' service=crond
   else echo 'Install and start a cron daemon'; exit; fi
-  echo "Run as root: ${install}rc-update add $service default && rc-service $service start"
+  printf '%s\n' "Run as root: ${install}rc-update add $service default && rc-service $service start"
 )

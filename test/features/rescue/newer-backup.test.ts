@@ -49,7 +49,7 @@ async function search(backups: Backup[], { survivorIds = [OWN], listingCode = 0,
   for (const name of ['pi1', 'pi2'] as const)
     cluster.hosts[name].answer = ({ script, args }) => {
       if (script !== HOST_BACKUPS) return {};
-      const index = files.findIndex((file) => file.name === args[1]);
+      const index = files.findIndex((file) => file.name === args[2]);
       downloads.push(`${index} from ${name}`);
       return { stdout: files[index]?.bytes };
     };

@@ -13,7 +13,7 @@ import { readFileParts } from '../file/data-file.ts';
 import type { SavedSnapshot } from '../file/save.ts';
 import { reportSnapshot, type SnapshotRun } from '../file/take.ts';
 import template from './keep-backup.sh';
-import { getBackupFolder } from './on-hosts.ts';
+import { getBackupFolder, getSpareFolder } from './on-hosts.ts';
 
 export const KEEP_BACKUP = fillScript(template, { DEFAULT: DEFAULT_SCHEDULE.directory });
 const UPLOAD_MS = 3 * 3600_000;
@@ -56,7 +56,13 @@ async function upload({ profile, emit, signal }: SnapshotRun, transport: Transpo
   const { host } = transport;
   emit({ type: 'waiting', host, reason: t`saving the snapshot with the backups` });
   const { code, stdout, stderr } = await transport.exec(KEEP_BACKUP, {
-    args: [getBackupFolder(profile), saved.file, saved.checksum, String(Math.ceil(saved.bytes / 1024))],
+    args: [
+      getBackupFolder(profile),
+      saved.file,
+      saved.checksum,
+      String(Math.ceil(saved.bytes / 1024)),
+      getSpareFolder(profile),
+    ],
     input: () => readFileParts(saved.data),
     privileged: true,
     timeoutMs: UPLOAD_MS,

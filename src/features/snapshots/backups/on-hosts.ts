@@ -40,6 +40,9 @@ const getSettings = (profile: Profile) => profile.snapshots || DEFAULT_SCHEDULE;
 
 export const getBackupFolder = (profile: Profile): string => getSnapshotFolder(profile.name, getSettings(profile));
 
+/** Takes the snapshot of a rescue or an upgrade if the backup folder cannot. */
+export const getSpareFolder = ({ etcd }: Profile): string => `${etcd.dataDir}.snapshots`;
+
 /**
  * Runs host-backups.sh.
  * @param name of the snapshot to print; empty to list all
@@ -48,7 +51,7 @@ export const getBackupFolder = (profile: Profile): string => getSnapshotFolder(p
 async function runScript(transport: Transport, profile: Profile, name: string, options: ExecOptions) {
   const { code, stdout, stderr } = await transport.exec(HOST_BACKUPS, {
     ...options,
-    args: [getBackupFolder(profile), name],
+    args: [getBackupFolder(profile), getSpareFolder(profile), name],
     privileged: true,
     label: t`read the backups`,
   });
@@ -64,9 +67,9 @@ async function runScript(transport: Transport, profile: Profile, name: string, o
 async function mayHaveBackups(transport: Transport, profile: Profile, signal: AbortSignal): Promise<boolean> {
   if (profile.snapshots) return true;
   const { directory } = getSettings(profile);
-  const args = [directory, posix.dirname(directory)];
+  const args = [directory, posix.dirname(directory), getSpareFolder(profile)];
   // Where the wizard has created /var/backups, only root can look into it.
-  const script = 'test -d "$1" || { test -d "$2" && test ! -x "$2"; }';
+  const script = 'test -d "$1" || test -d "$3" || { test -d "$2" && test ! -x "$2"; }';
   return (await transport.exec(script, { args, signal, label: t`read the backups` })).code === 0;
 }
 
