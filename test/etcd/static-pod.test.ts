@@ -138,7 +138,7 @@ describe('a static pod’s manifest', () => {
       lines.indexOf(ours[0] ?? '') - 1,
     );
     const mount =
-      '    - mountPath: /etcd-start-check\n      name: etcd-start-check\n      readOnly: true\n      subPath: .\n';
+      '    - mountPath: /etcd-start-check\n      name: etcd-start-check\n      readOnly: true\n      subPath: start-check.tmp\n';
     const volume =
       '  - hostPath:\n      path: /var/lib/etcd/member/wal\n      type: Directory\n    name: etcd-start-check\n';
     expect(lines.filter((line) => !ours.includes(line)).join('\n')).toBe(

@@ -93,13 +93,20 @@ it.runIf(hasKubelet)(
     await host.sh('pkill -KILL -x etcd');
     await waitFor('a restart', async () => !['', firstPid].includes(await readPid()), 90_000, 500);
 
+    // A usual cure for a stuck kubelet. rm goes into what is mounted there.
+    await host.sh('systemctl stop kubelet; rm -rf /var/lib/kubelet/pods; systemctl start kubelet');
+    expect(await host.sh(`find ${DATA} -name '*.wal'`)).not.toBe('');
+    const secondPid = await readPid();
+    await host.sh('pkill -KILL -x etcd');
+    await waitFor('a restart', async () => !['', secondPid].includes(await readPid()), 120_000, 500);
+
     const expectDown = async (pauseMs: number) => {
       await sleep(pauseMs);
       expect([await readPid(), await host.sh(`find ${DATA} -name '*.wal'`)]).toEqual(['', '']);
     };
     await host.sh(`rm -r ${DATA}/member; pkill -KILL -x etcd`);
-    // Longer than the kubelet's pause before a second restart.
-    await expectDown(45_000);
+    // Longer than the kubelet's pause before a third restart.
+    await expectDown(60_000);
     await host.sh(`mv ${MANIFEST} /root/; sleep 5; mv /root/etcd.yaml ${MANIFEST}`);
     await expectDown(20_000);
 

@@ -91,9 +91,10 @@ export function renderStaticPod({
               name: `etcd-disk-${index}`,
               readOnly: true,
             })),
-            // With a subPath, the kubelet also looks for the folder when it restarts the container. The container
-            // runtime would create it.
-            { mountPath: '/etcd-start-check', name: 'etcd-start-check', readOnly: true, subPath: '.' },
+            // With a subPath, the kubelet also looks for the folder when it restarts the container; the container runtime
+            // would create it. It mounts the subPath below /var/lib/kubelet, which users empty, so that is an empty
+            // folder of its own. etcd ignores names that end in .tmp.
+            { mountPath: '/etcd-start-check', name: 'etcd-start-check', readOnly: true, subPath: 'start-check.tmp' },
           ],
         },
       ],
