@@ -8,7 +8,7 @@ const EMPTY_START = /"starting local member".*"local-member-id":"([0-9a-f]+)"|: 
 const VOTERS = /\b([0-9a-f]+) switched to configuration voters=\(([\d ]*)\)/;
 
 export class Votes {
-  /** By decimal member ID: when the member's own log first had it as a voter, in seconds. */
+  /** By decimal member ID: when the member was first seen as a voter, usually in its own log, in seconds. */
   readonly #voterSince = new Map<string, number>();
   readonly #lastEmptyStarts = new Map<string, { at: number; host: string }>();
 
@@ -28,12 +28,14 @@ export class Votes {
     }
   }
 
-  /** @param voterIds the present voters. If the logs do not show them, their format has changed and proves nothing. */
+  /** @param voterIds the present voters. A restored member does not log that it is one. */
   expectNoEmptyVoter(voterIds: readonly string[] = []): void {
     const emptyVoters = [...this.#lastEmptyStarts].filter(([id, { at }]) => at > (this.#voterSince.get(id) ?? at));
     expect(emptyVoters, 'members that started empty under an ID that has voted').toEqual([]);
-    expect([...this.#voterSince.keys()]).toEqual(expect.arrayContaining([...voterIds]));
+    // Without these lines in the logs, their format has changed and proves nothing.
+    expect(this.#voterSince.size, 'voters in the logs').toBeGreaterThan(0);
     expect(this.#lastEmptyStarts.size, 'first starts in the logs').toBeGreaterThan(0);
+    for (const id of voterIds) this.#voterSince.getOrInsert(id, Date.now() / 1000);
   }
 }
 
