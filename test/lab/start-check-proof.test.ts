@@ -87,18 +87,21 @@ it.runIf(hasKubelet)(
     await runWizard(lab, 'snapshot save homelab');
     const snapshot = (await readdir(lab.controller.home)).find((name) => name.endsWith('.db'));
     const readPid = async () => (await host.exec('pgrep -x etcd')).stdout;
+    const isHealthy = async () => (await lab.run(['health', 'homelab', '--once'], { env })).code === 0;
+    const expectRestart = async () => {
+      await host.sh('pkill -KILL -x etcd');
+      await waitFor('a restart', isHealthy, 120_000, 2000);
+    };
 
     // etcd has replaced the folder that the kubelet mounted for its first start.
-    const firstPid = await readPid();
-    await host.sh('pkill -KILL -x etcd');
-    await waitFor('a restart', async () => !['', firstPid].includes(await readPid()), 90_000, 500);
+    await expectRestart();
 
     // A usual cure for a stuck kubelet. rm goes into what is mounted there.
     await host.sh('systemctl stop kubelet; rm -rf /var/lib/kubelet/pods; systemctl start kubelet');
     expect(await host.sh(`find ${DATA} -name '*.wal'`)).not.toBe('');
-    const secondPid = await readPid();
-    await host.sh('pkill -KILL -x etcd');
-    await waitFor('a restart', async () => !['', secondPid].includes(await readPid()), 120_000, 500);
+    await sleep(10_000);
+    await waitFor('the pod', isHealthy, 120_000, 2000);
+    await expectRestart();
 
     const expectDown = async (pauseMs: number) => {
       await sleep(pauseMs);

@@ -14,4 +14,4 @@ export const LEFT_OUT = matchRefusal('was restored or rescued without it');
 export const REVOKED = matchRefusal('rejects its certificate');
 
 /** systemd reports such a refusal as a failed ExecStartPre= command, which is no fault of the unit. */
-export const isStartRefusal = ({ raw }: LogLine): boolean => /Start check: \S+ does not start: /.test(raw);
+export const isStartRefusal = ({ raw }: Pick<LogLine, 'raw'>): boolean => /Start check: \S+ does not start: /.test(raw);

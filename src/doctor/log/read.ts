@@ -8,6 +8,7 @@ import { MAX_COUNT } from '../../base/limits.ts';
 import { hideSecrets } from '../../base/secrets/hide.ts';
 import { findAlert, formatAlert } from '../../pki/alerts.ts';
 import { anyOf } from '../any-of.ts';
+import { isStartRefusal } from '../checks/start-refused.ts';
 import type { LogLine, Program } from '../evidence.ts';
 import { parseFormat, parseJsonFields } from './formats.ts';
 import { findError, unwrapError } from './inner-error.ts';
@@ -52,9 +53,10 @@ export function parseLine(
   );
   const host = origin.host ?? prefix.host;
   const at = parsed.at ?? prefix.at;
-  // A line counts as etcd's own only if it needed no translation or typo correction.
+  // A line counts as etcd's own only if it needed no translation or typo correction. The start check speaks for etcd.
   const isLoggedByEtcd =
-    message === verbatim.message && /^etcd/.test(parsed.program ?? origin.program ?? prefix.program ?? '');
+    message === verbatim.message &&
+    (/^etcd/.test(parsed.program ?? origin.program ?? prefix.program ?? '') || isStartRefusal({ raw: message }));
   const base: LogLine = {
     ...(host !== undefined && { host }),
     ...(isLoggedByEtcd && { isLoggedByEtcd }),
