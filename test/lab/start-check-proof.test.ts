@@ -50,7 +50,7 @@ it('a wrong refusal is cleared by the doctor’s command, without a quorum', { t
   for (const host of [first, second]) await expectLogged(host, REVOKED);
   await switchOff(broken);
 
-  const { stdout } = await lab.run(['doctor', 'homelab'], { env });
+  const { stdout } = await lab.run(['doctor', 'homelab', '--verbose'], { env });
   const command = /sudo rm -f \S+refused/.exec(stdout)?.[0] ?? expect.fail(stdout);
   for (const host of [first, second]) await host.sh(command);
   await expectWrite(first);
