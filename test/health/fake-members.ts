@@ -19,7 +19,10 @@ const readRequest = (change: string, data: Buffer): string[] => [
   ...(data.toString('latin1').match(/[\w:/.-]{3,}/g) ?? []),
 ];
 
-/** @param list a name alone serves; "pi2 off" and "pi4 learner" tell their state. The first one leads. */
+/**
+ * @param list a name alone serves; "pi2 off" and "pi4 learner" tell their state, and "pi4 new" is a learner once a member was
+ * added. The first one leads.
+ */
 export async function serveMembers(list: readonly string[], version = '3.5.33'): Promise<FakeMembers> {
   const members = list.map((each, index) => {
     const [name = '', state] = each.split(' ');
@@ -29,16 +32,21 @@ export async function serveMembers(list: readonly string[], version = '3.5.33'):
   const changes: string[] = [];
   const servers: Running[] = [];
   const off: Running[] = [];
-  const listed = members.map(({ name, state, id }) =>
-    encodeMessage({ 2: encodeMessage({ 1: id, 2: name, 3: `https://${name}:2380`, 5: state === 'learner' }) }),
-  );
+  const encodeList = () =>
+    members
+      .filter(({ state }) => state !== 'new' || changes.some((change) => change.startsWith('MemberAdd')))
+      .map(({ name, state, id }) => {
+        const isLearner = state === 'learner' || state === 'new';
+        return encodeMessage({ 2: encodeMessage({ 1: id, 2: name, 3: `https://${name}:2380`, 5: isLearner }) });
+      });
   for (const { name, state, id } of members) {
     const header = encodeMessage({ 1: 7n, 2: id });
     const status = { 1: header, 2: version, 4: 1n, 5: 9n, 6: 2n };
     const server = await etcdServer(undefined, (stream, path) => {
       const change = CHANGES.exec(path)?.[1];
       if (change) stream.once('data', (data: Buffer) => changes.push([change, ...readRequest(change, data)].join(' ')));
-      if (path.endsWith('/MemberList')) answerCall(stream, Buffer.concat([encodeMessage({ 1: header }), ...listed]));
+      if (path.endsWith('/MemberList'))
+        answerCall(stream, Buffer.concat([encodeMessage({ 1: header }), ...encodeList()]));
       else if (path.endsWith('/Authenticate')) answerCall(stream, Buffer.alloc(0), NO_USERS);
       else answerCall(stream, encodeMessage(path.endsWith('/Status') ? status : {}));
     });

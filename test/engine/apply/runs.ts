@@ -58,7 +58,7 @@ function join(): Run {
   input.profile = { ...input.profile, hosts: [...input.profile.hosts, host] as typeof input.profile.hosts };
   input.facts.push(readyFacts(input.profile, 'pi4'));
   return operate(world, createMemberChange({ ...CHANGE, joins: ['pi4'] }), {
-    members: ['pi1', 'pi2', 'pi3', 'pi4 learner'],
+    members: ['pi1', 'pi2', 'pi3', 'pi4 new'],
   });
 }
 

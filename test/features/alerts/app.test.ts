@@ -36,5 +36,5 @@ it('the menu names the present address, and can turn alerts off', async () => {
 it('health reports a host that could not send an alert', async () => {
   await cluster.configure('notify: { to: "ntfy:https://ntfy.example/lab" }');
   cluster.hosts.pi1.answer = () => ({ stdout: `failed ${Math.floor(Date.now() / 1000)} The disk is full.\n` });
-  await cluster.expectRun('health lab', 0, 'pi1: its host cannot send alerts right now. The disk is full.');
+  await cluster.expectRun('health lab', 3, 'pi1: its host cannot send alerts right now. The disk is full.');
 });
