@@ -3,6 +3,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { parse, stringify } from 'yaml';
+import PULL_IMAGE from '../../src/engine/apply/pull-image.sh';
 import { must, start } from '../setup/process.ts';
 import type { Host } from './host.ts';
 import { readVersion } from './kubeadm.ts';
@@ -69,5 +70,13 @@ describe.skipIf(!hasKubelet)('an image that cannot be pulled', { timeout: 900_00
     await registry.until(/listening/);
     await runWizard(lab, 'replay homelab --yes');
     expect(await host.read(MANIFEST)).toContain(image);
+  });
+
+  it('is left to a kubelet that has a login', async () => {
+    const image = `${REGISTRY}/etcd:${version}-2`;
+    const pull = () => host.exec(`set -- ${image} ${image}\n${PULL_IMAGE}`);
+    const withoutLogin = await pull();
+    await host.write('/var/lib/kubelet/config.json', '{"auths":{}}');
+    expect([withoutLogin.code, (await pull()).code]).toEqual([70, 71]);
   });
 });

@@ -21,7 +21,7 @@ import PULL_IMAGE from './pull-image.sh';
 import { splitLines } from './script-output.ts';
 
 const PULL_MS = 15 * 60_000;
-const NO_TOOL = 71;
+const LEFT_TO_KUBELET = 71;
 
 /** The name under which containerd stores an image: with its registry, and with either a digest or a tag. */
 export function toFullName(image: string): string {
@@ -46,8 +46,8 @@ export async function pullImages(
     const call = { args: [image, toFullName(image)], privileged: true, timeoutMs: PULL_MS, label: step };
     const result = await transports.get(host)?.exec(PULL_IMAGE, { ...call, signal: options.signal });
     if (result?.code === 0) return undefined;
-    if (result === undefined || result.code === NO_TOOL)
-      return t`Not checked: the host has no working crictl or ctr. The kubelet pulls the image.`;
+    if (result === undefined || result.code === LEFT_TO_KUBELET)
+      return t`Not checked: only the kubelet can pull the image on this host.`;
     const listed = splitLines(result.stdout).map((line) => /^@image ([a-z0-9][\w.:/-]*\/etcd:[\w.-]+)$/.exec(line));
     lists.push(listed.flatMap((match) => match?.[1] ?? []));
     const evidence = splitLines(result.stderr).slice(-1);
