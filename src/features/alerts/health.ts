@@ -48,7 +48,10 @@ export function createAlertsCheck(profile: Profile, connections: Connections): F
       failures: [...listDiskFailures(results), ...alertFailures],
       ...(missing.length > 0 && { notSetUp: t`Alerts are not set up on ${formatList(missing)}.` }),
       unmet: { alerts: rateFailures(report) },
-      warnings: silent.length > 0 ? [t`the alert job on ${formatList(silent)} has reported no result yet`] : [],
+      warnings:
+        silent.length > 0
+          ? [t`the alert job on ${formatList(silent)} has no readable result; apply the settings (replay)`]
+          : [],
       successes: lastAt === undefined ? [] : [describeLastCheck(lastAt)],
       unchecked: whyUnchecked && t`could not check whether the hosts can send alerts: ${whyUnchecked}`,
     };

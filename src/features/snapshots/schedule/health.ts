@@ -61,7 +61,9 @@ export function createSnapshotCheck(
       successes: [...describeSave(lastAt), ...describeCopy(findNewestCopy(copies.values()))],
       unchecked: uncheckedReason && t`could not check whether the hosts take snapshots: ${uncheckedReason}`,
       warnings: [
-        ...(silent.length > 0 ? [t`the backup job on ${formatList(silent)} has reported no result yet`] : []),
+        ...(silent.length > 0
+          ? [t`the backup job on ${formatList(silent)} has no readable result; apply the settings (replay)`]
+          : []),
         ...[...results].flatMap(([host, text]) => (failures.has(host) ? [] : describePruning(host, text))),
         ...(copyFailure ? [t`no recent off-site copy. ${copyFailure}`] : []),
       ],
