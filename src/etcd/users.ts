@@ -45,6 +45,8 @@ export interface EtcdUsers {
   roles: Record<string, RolePermission[]>;
 }
 
+export const NO_USERS: EtcdUsers = { users: {}, roles: {} };
+
 /**
  * Fields of a protobuf message by number, as in etcd's rpc.proto; a nested record is a message of its own. In the
  * requests here, field 1 is the name of the user or role. The others are:
@@ -88,8 +90,18 @@ export const hasOwnLogin = ({ users }: EtcdUsers, name: string): boolean =>
 /** Whether etcd-wizard enabled authentication, rather than an administrator by hand. */
 export const isManaged = ({ roles }: EtcdUsers): boolean => MARK in roles;
 
+/** The users that someone else created. One of `wanted` that an interrupted run left half-created is none of them. */
+export const listOtherUsers = ({ users }: EtcdUsers, wanted: readonly WantedUser[]): string[] =>
+  Object.entries(users).flatMap(([name, roles]) => {
+    const isHalfCreated = hasNoOwner(roles) && wanted.some((each) => each.name === name);
+    return roles.includes(MARK) || isHalfCreated ? [] : name;
+  });
+
+/** A user without other roles is new, or was left half-created by an interrupted run. */
+const hasNoOwner = (roles: readonly string[]): boolean => roles.every((each) => each === PASSWORD_ROLE);
+
 /** The limits that etcd-wizard has set, by client. */
-export function readAccess({ users, roles }: EtcdUsers = { users: {}, roles: {} }): Map<string, KeyAccess[]> {
+export function readAccess({ users, roles }: EtcdUsers = NO_USERS): Map<string, KeyAccess[]> {
   const toAccess = ({ key, type }: RolePermission): KeyAccess => ({
     prefix: key === FIRST_KEY ? '' : Buffer.from(key, 'hex').toString(),
     may: type === READ ? 'read' : 'write',
@@ -202,8 +214,7 @@ function listStepsOfUser(wanted: WantedUser, existing: readonly string[] | undef
   if (existing?.includes(MARK) && existing.includes(PASSWORD_ROLE) !== hasPassword)
     return [deleteUser(name), ...listStepsOfUser(wanted, undefined)];
   const role = access ? getRole(name) : ROOT;
-  // A user without other roles is new, or was left half-created by an interrupted run.
-  const isCreatedHere = !existing || existing.every((each) => each === PASSWORD_ROLE);
+  const isCreatedHere = hasNoOwner(existing ?? []);
   const markerRoles = hasPassword ? [PASSWORD_ROLE, MARK] : [MARK];
   const wantedRoles = isCreatedHere ? [...markerRoles, role] : [role];
   // Only a limited user loses its other roles, because those could widen its access.

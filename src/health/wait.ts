@@ -5,7 +5,6 @@ import { pluralize } from '../base/format.ts';
 import { t } from '../base/language.ts';
 import { pause, unlessAborted } from '../base/parallel.ts';
 import type { Member } from '../etcd/members.ts';
-import type { EtcdUsers } from '../etcd/users.ts';
 import type { Dial, Timeouts } from '../etcd-client/connect.ts';
 import { EndpointError, ignoreEndpointError } from '../etcd-client/failure.ts';
 import { readUsers } from '../etcd-client/users.ts';
@@ -128,18 +127,24 @@ export const observeCluster = (
         ...(viaSsh.length > 0 && { viaSsh }),
         ...(leader && { leader: leader.endpoint.name }),
         ...(storageVersion && otherStorageVersions.length === 0 && { storageVersion }),
-        ...(users && { users }),
+        ...users,
       };
     } catch (thrown) {
       return ignoreEndpointError(thrown);
     }
   });
 
-/** @returns undefined if authentication is disabled, or this client may not manage users */
-const findUsers = (links: readonly Link[]): Promise<EtcdUsers | undefined> =>
-  askFirst(links, async ({ client }) => ((await client.usesAuth()) ? readUsers(client) : undefined)).catch(
-    ignoreEndpointError,
-  );
+/** @returns neither field if authentication is disabled */
+async function findUsers(links: readonly Link[]): Promise<Pick<ObservedCluster, 'users' | 'usersProblem'>> {
+  try {
+    return await askFirst(links, async ({ client }) =>
+      (await client.usesAuth()) ? { users: await readUsers(client) } : {},
+    );
+  } catch (thrown) {
+    if (!(thrown instanceof EndpointError)) throw thrown;
+    return { usersProblem: thrown.message };
+  }
+}
 
 /**
  * Asks the members that have a quorum until one answers, the leader first, since only it can serve some requests.

@@ -20,6 +20,8 @@ interface Workload {
    * to a client. Read it with {@link skipsUnrelatedWork}.
    */
   postpones?: true;
+  /** The run only adds this client, so it changes no other etcd user. */
+  addsClient?: string;
   /** Set by `snapshot schedule`: a host that cannot take backups is tried again, and fails the run. */
   requiresBackups?: true;
   /**

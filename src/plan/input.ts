@@ -170,8 +170,10 @@ export interface ObservedCluster {
   leader?: string;
   /** Minor version whose format the data of all members has; absent before etcd 3.6. After `etcdctl downgrade enable` it is an older one. */
   storageVersion?: string;
-  /** etcd's own users and roles; absent while they are off. */
+  /** etcd's own users and roles; absent while they are off, or unknown. */
   users?: EtcdUsers;
+  /** Why the users could not be read. Authentication may be on. */
+  usersProblem?: string;
 }
 
 /**

@@ -5,10 +5,13 @@ import { formatList } from '../base/format.ts';
 import { t } from '../base/language.ts';
 import { findKnownFaults } from '../etcd/known-faults.ts';
 import {
+  type EtcdUsers,
   formatAccess,
   isManaged,
+  listOtherUsers,
   listStepsBack,
   listUserSteps,
+  NO_USERS,
   switchOff,
   type UserStep,
   type WantedUser,
@@ -18,30 +21,55 @@ import { hasLimitedClients } from '../profile/client-access.ts';
 import { listConsumerKinds } from '../profile/consumers.ts';
 import type { Profile } from '../profile/schema.ts';
 import { planAction } from './action.ts';
-import { isRenewal, isRestore } from './allowed.ts';
+import { isRenewal, isRepair, isRestore, skipsUnrelatedWork } from './allowed.ts';
+import { findRecord } from './applied/record.ts';
 import { findVersionChange } from './archive-actions.ts';
 import { checkClientCertificates } from './certificates.ts';
 import type { UnfinishedOperation } from './controller-state.ts';
 import { warnOfAuthentication, warnOfKubernetes } from './cut-off-clients.ts';
-import { stop, warn } from './finding.ts';
+import { type Findings, stop, warn } from './finding.ts';
+import type { PlanInput } from './input.ts';
 import { listLeafSpecs } from './leaves.ts';
 import { listNarrowedClients } from './open-watches.ts';
 import type { Check } from './preflight/check.ts';
 import type { Action } from './types.ts';
 import type { ClusterView } from './view.ts';
 
-/**
- * One etcd user for each of the profile's clients and each host's own client certificate.
- * @returns undefined if every client may do everything
- */
-export function listWantedUsers(profile: Profile): WantedUser[] | undefined {
-  if (!hasLimitedClients(profile)) return undefined;
+/** One etcd user for each of the profile's clients and each host's own client certificate. */
+export function listWantedUsers(profile: Profile): WantedUser[] {
   const { clients } = profile.certificates;
   const names = listLeafSpecs(profile).flatMap(({ role, commonName }) => (role === 'client' ? [commonName] : []));
   return uniq(['root', ...names]).map((name) => {
     const { access, anonymous } = clients.find(({ commonName }) => commonName === name) ?? {};
     return { name, ...(access && { access }), ...(anonymous && { hasPassword: true }) };
   });
+}
+
+/** The users whose limits keep the wizard's authentication on, although the profile has none. */
+const listProtectedUsers = (profile: Profile, present: EtcdUsers): string[] =>
+  isManaged(present) && !hasLimitedClients(profile) ? listOtherUsers(present, listWantedUsers(profile)) : [];
+
+/**
+ * The steps that make etcd's users match the profile.
+ *
+ * Guard: authentication stays on while etcd has users that are not the wizard's. Without it, they could read and write
+ * everything.
+ * @param isOn authentication is enabled
+ */
+export function listUserChanges(
+  { profile, allowed }: Pick<PlanInput, 'profile' | 'allowed'>,
+  present: EtcdUsers,
+  isOn: boolean,
+): UserStep[] {
+  const wantedUsers = listWantedUsers(profile);
+  if (allowed.addsClient !== undefined) {
+    const newUsers = wantedUsers.filter(({ name }) => name === allowed.addsClient && !(name in present.users));
+    return isOn && isManaged(present) ? listUserSteps(newUsers, present, { isOn, removes: false }) : [];
+  }
+  if (hasLimitedClients(profile) || listProtectedUsers(profile, present).length > 0)
+    // The run's profile may lack absent members, so no user is removed then.
+    return listUserSteps(wantedUsers, present, { isOn, removes: allowed.absentMembers === undefined });
+  return isManaged(present) ? listStepsBack(present) : [];
 }
 
 /**
@@ -51,6 +79,8 @@ export function listWantedUsers(profile: Profile): WantedUser[] | undefined {
 export function pausesUsers({ hosts, input }: ClusterView): boolean {
   const { observed } = input;
   if (isRenewal(input) || !observed?.users || !isManaged(observed.users)) return false;
+  // After an interruption, only a limit in the profile would show that authentication has to come back.
+  if (listProtectedUsers(input.profile, observed.users).length > 0) return false;
   return hosts.some((view) => {
     const { from, to } = findVersionChange(view) ?? {};
     return from !== undefined && to !== undefined && getMinorVersion(from) === '3.4' && getMinorVersion(to) !== '3.4';
@@ -65,26 +95,40 @@ function findChange(cluster: ClusterView): { steps: UserStep[]; turnsAuth?: 'on'
   const { profile, observed, allowed } = input;
   if (!isRestore(input)) {
     // The users of a stopped cluster cannot be read. The next replay compares them.
-    if (state === 'stopped') return undefined;
+    if (state === 'stopped' || observed?.usersProblem !== undefined) return undefined;
     // An unfinished package upgrade may have left members on 3.4 and 3.5, with authentication paused. Only that upgrade
     // or its rollback (`allowed.packages`) turns it on again.
     const isPausedByUpgrade = !observed?.users && input.state.operations?.some(isUnfinishedPackageUpgrade);
     if (isPausedByUpgrade && !allowed.packages) return undefined;
   }
-  const wantedUsers = listWantedUsers(profile);
   // A snapshot brings its own users, which are compared once it is restored.
   const presentUsers = isRestore(input) ? undefined : observed?.users;
-  if (wantedUsers === undefined) {
-    const hasLimitsToRemove = allowed.restoresLimitedUsers || (presentUsers && isManaged(presentUsers));
-    if (!hasLimitsToRemove) return undefined;
-    return { steps: listStepsBack(presentUsers ?? { users: {}, roles: {} }), turnsAuth: 'off' };
-  }
-  const steps = listUserSteps(wantedUsers, presentUsers ?? { users: {}, roles: {} }, {
-    isOn: presentUsers !== undefined && !pausesUsers(cluster),
-    // The run's profile may lack absent members, so no user is removed then.
-    removes: allowed.absentMembers === undefined,
-  });
-  return steps.length === 0 ? undefined : { steps, ...(!presentUsers && { turnsAuth: 'on' }) };
+  if (allowed.restoresLimitedUsers && !hasLimitedClients(profile))
+    return { steps: listStepsBack(NO_USERS), turnsAuth: 'off' };
+  const steps = listUserChanges(input, presentUsers ?? NO_USERS, presentUsers !== undefined && !pausesUsers(cluster));
+  if (steps.length === 0) return undefined;
+  if (steps.some(({ method }) => method === 'AuthDisable')) return { steps, turnsAuth: 'off' };
+  return { steps, ...(!presentUsers && { turnsAuth: 'on' }) };
+}
+
+function describeChange(profile: Profile, turnsOff: boolean) {
+  if (turnsOff)
+    return {
+      title: t`disable etcd authentication: every client can read and write everything`,
+      why: t`The profile no longer restricts any client.`,
+    };
+  if (!hasLimitedClients(profile))
+    return {
+      title: t`give the profile’s clients etcd users with full access`,
+      why: t`Authentication stays on, because etcd has users that the profile does not manage.`,
+    };
+  const accessSummaries = profile.certificates.clients.flatMap(({ commonName, access }) =>
+    access ? [t`${commonName} can ${formatAccess(access)}`] : [],
+  );
+  return {
+    title: t`restrict clients to what the profile allows, using etcd users`,
+    why: t`${accessSummaries.join('; ')}. The profile’s other clients are not limited to a key prefix.`,
+  };
 }
 
 /** These actions come after the members have their certificates, and before a new member saves its first snapshot. */
@@ -92,9 +136,6 @@ export function planUsers(cluster: ClusterView): Action[] {
   const [first] = cluster.hosts;
   const change = findChange(cluster);
   if (change === undefined || first === undefined) return [];
-  const accessSummaries = cluster.input.profile.certificates.clients.flatMap(({ commonName, access }) =>
-    access ? [t`${commonName} can ${formatAccess(access)}`] : [],
-  );
   const isPaused = pausesUsers(cluster);
   const pause =
     isPaused && change.turnsAuth !== 'off'
@@ -109,14 +150,7 @@ export function planUsers(cluster: ClusterView): Action[] {
       : [];
   const users = planAction('users', first.name, {
     id: 'users',
-    title:
-      change.turnsAuth === 'off'
-        ? t`disable etcd authentication: every client can read and write everything`
-        : t`restrict clients to what the profile allows, using etcd users`,
-    why:
-      change.turnsAuth === 'off'
-        ? t`The profile no longer restricts any client.`
-        : t`${accessSummaries.join('; ')}. The profile’s other clients are not limited to a key prefix.`,
+    ...describeChange(cluster.input.profile, change.turnsAuth === 'off'),
     commands: change.steps.map(({ command }) => command),
     ...(listNarrowedClients(cluster, isPaused).length > 0 && { endsWatches: true }),
     // Round 0 runs before any member changes, and round 3 after all of them have.
@@ -125,11 +159,25 @@ export function planUsers(cluster: ClusterView): Action[] {
   return [...pause, ...users];
 }
 
+/** Unknown users are not absent ones: a limit can then be neither set nor lifted. Maintenance goes on without that. */
+function checkUnreadUsers({ input, command }: ClusterView): Findings {
+  const { profile, observed, facts } = input;
+  if (observed?.usersProblem === undefined || isRenewal(input) || isRestore(input)) return [];
+  if (!hasLimitedClients(profile) && !hasLimitedClients(findRecord(facts)?.profile ?? profile)) return [];
+  return (isRepair(input) || skipsUnrelatedWork(input) ? warn : stop)('users-unread', [], {
+    what: t`etcd’s users could not be read, so the clients’ limits cannot be checked or changed.`,
+    why: `${observed.usersProblem}.`,
+    remedy: [t`Once etcd lists its users for the client root, run this again:`, command],
+    isUnmet: true,
+  });
+}
+
 export const checkClientAccess: Check = (cluster) => {
   const { input, hosts, profileArg } = cluster;
   const { profile } = input;
   const change = !isRenewal(input) ? findChange(cluster) : undefined;
-  if (change === undefined || change.turnsAuth === 'off') return [];
+  if (change === undefined) return checkUnreadUsers(cluster);
+  if (change.turnsAuth === 'off') return [];
   const { clients } = profile.certificates;
   const patroni = clients.find(({ commonName }) => commonName === 'patroni');
   const usesPatroni = patroni !== undefined || listConsumerKinds(profile).includes('patroni');

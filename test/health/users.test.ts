@@ -40,7 +40,11 @@ describe('hasOtherPassword', () => {
 it.each<[string, Replies, object | undefined]>([
   ['its users where they are on', {}, { serving: ['a'], users: USERS }],
   ['no users where they are off', { authenticate: 'authentication is not enabled' }, { serving: ['a'] }],
-  ['no users for a client that may not list them', { userList: 'permission denied' }, { serving: ['a'] }],
+  [
+    'unknown users for a client that may not list them',
+    { userList: 'permission denied' },
+    { serving: ['a'], usersProblem: expect.stringContaining('permission denied') },
+  ],
   ['no users without a quorum', { range: 'no leader' }, { serving: [] }],
   ['nothing without a list of members', { memberList: 'permission denied' }, undefined],
 ])('an observed cluster has %s', async (_, replies, expected) => {

@@ -1,6 +1,7 @@
 /** etcd's own users and roles in the plan. */
 import { describe, expect, it } from 'vitest';
 import type { EtcdUsers } from '../../src/etcd/users.ts';
+import { planClient } from '../../src/features/handoff/plan-client.ts';
 import { createRestore } from '../../src/features/snapshots/restore/operation.ts';
 import { planCluster } from '../../src/plan/plan.ts';
 import { parseProfile } from '../../src/profile/parse.ts';
@@ -68,6 +69,56 @@ describe('clients with limited access', () => {
     // Users that a person has switched on stay on.
     Object.assign(world.input.observed ?? {}, { users: { users: { root: ['root'] }, roles: {} } });
     expect(usersOf(world)).toBeUndefined();
+  });
+
+  const createWorldWith = (others: EtcdUsers['users']) => {
+    const world = healthyWorld(withClients(APP));
+    const { users, roles } = obey(usersOf(world)?.commands ?? []);
+    Object.assign(world.input.observed ?? {}, { users: { users: { ...users, ...others }, roles } });
+    return world;
+  };
+
+  it.each<[string, EtcdUsers['users']]>([
+    ['a limited user', { ann: ['reader'] }],
+    ['a user without rights', { ann: [] }],
+  ])('keep authentication on without a limit if someone else created %s', (_, others) => {
+    const world = createWorldWith(others);
+    change(world, { commonName: 'app' });
+    expect(usersOf(world)?.commands).toEqual([
+      'etcdctl user grant-role app root',
+      'etcdctl role delete etcd-wizard-app',
+    ]);
+    change(world);
+    expect(usersOf(world)?.commands).toEqual(['etcdctl user delete app', 'etcdctl role delete etcd-wizard-app']);
+  });
+
+  it('do not keep authentication on for a user that an interrupted run left half-created', () => {
+    const world = createWorldWith({ web: [] });
+    change(world, { commonName: 'app' }, { commonName: 'web' });
+    expect(usersOf(world)?.commands[0]).toBe('etcdctl auth disable');
+  });
+
+  it('stay limited when a run only adds a client, which gets its user', () => {
+    const world = createWorldWith({ ann: ['reader'] });
+    change(world, { commonName: 'app' }, { commonName: 'web' });
+    world.input.allowed = { postpones: true, addsClient: 'web' };
+    expect(planCluster(world.input, planClient('web')).actions.at(-1)?.commands).toEqual([
+      'etcdctl user add web --no-password',
+      'etcdctl user grant-role web etcd-wizard',
+      'etcdctl user grant-role web root',
+    ]);
+  });
+
+  it('are not taken for unlimited if etcd’s users cannot be read', () => {
+    const world = healthyWorld(withClients(APP));
+    Object.assign(world.input.observed ?? {}, { usersProblem: 'request timed out' });
+    expect(brief(planCluster(world.input).findings)).toBe('stop users-unread');
+    world.input.allowed = { repairs: true };
+    expect(planCluster(world.input)).toMatchObject({ actions: [], findings: [{ id: 'users-unread', isUnmet: true }] });
+
+    const unlimited = healthyWorld();
+    Object.assign(unlimited.input.observed ?? {}, { usersProblem: 'permission denied' });
+    expect(planCluster(unlimited.input)).toMatchObject({ actions: [], findings: [] });
   });
 
   it('name the clients and programs that lose access when authentication is turned on, and only then', () => {

@@ -1,10 +1,10 @@
 /** The `users` action: makes etcd's own users and roles match the profile, or turns authentication off. */
 import { t } from '../../base/language.ts';
-import { isManaged, listStepsBack, listUserSteps, switchOff } from '../../etcd/users.ts';
+import { switchOff } from '../../etcd/users.ts';
 import type { EndpointClient } from '../../etcd-client/endpoint.ts';
 import { changeUsers, readUsers } from '../../etcd-client/users.ts';
 import type { ActionOf } from '../../plan/types.ts';
-import { listWantedUsers } from '../../plan/users.ts';
+import { listUserChanges } from '../../plan/users.ts';
 import type { ApplyContext } from '../options.ts';
 import { changeThroughApi } from './members.ts';
 
@@ -15,27 +15,16 @@ import { changeThroughApi } from './members.ts';
  */
 export async function setUsers(context: ApplyContext, action: ActionOf<'users'>): Promise<void> {
   const { profile, state, operation } = context;
-  const wantedUsers = listWantedUsers(profile);
   const change = async (client: EndpointClient) => {
     const isAuthOn = await client.usesAuth();
     if (action.pauses) {
       if (isAuthOn) await changeUsers(client, switchOff());
       return;
     }
-    const presentUsers = await readUsers(client);
-    const listSteps = () => {
-      // No user is removed in a run that leaves out members.
-      if (wantedUsers)
-        return listUserSteps(wantedUsers, presentUsers, {
-          isOn: isAuthOn,
-          removes: operation.allowed.absentMembers === undefined,
-        });
-      // The profile wants no users. Existing ones are removed only if etcd-wizard has set them up.
-      return isManaged(presentUsers) ? listStepsBack(presentUsers) : [];
-    };
+    const steps = listUserChanges({ profile, allowed: operation.allowed }, await readUsers(client), isAuthOn);
     // Recorded first: once the rights have changed, nothing else shows that the restarts are due.
     if (action.endsWatches) for (const { name } of profile.hosts) await state.saveUnreadTrust(name, true);
-    for (const step of listSteps())
+    for (const step of steps)
       await changeUsers(client, step, step.passwordOf && (await state.clients.readPassword(step.passwordOf)));
   };
   const refused = t`etcd’s users could not be updated.`;

@@ -104,7 +104,7 @@ export async function issueClient(
   // A client that needs only a certificate gets a short plan that changes no member. Any other gets a full plan.
   // The short plan leaves unrelated work to a later run (`postpones`), and gets no journal entry.
   const operation: Operation = (await needsOnlyCertificate(io, loaded.profile, client))
-    ? { owns, allowed: { postpones: true }, skipsJournal: true, plan: planClient(commonName) }
+    ? { owns, allowed: { postpones: true, addsClient: commonName }, skipsJournal: true, plan: planClient(commonName) }
     : { owns, allowed: {} };
   return runInJob(
     io,

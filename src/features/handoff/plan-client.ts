@@ -10,6 +10,7 @@ import { checkAuthority } from '../../plan/preflight/authority.ts';
 import { checkSigning } from '../../plan/preflight/external-ca.ts';
 import { checkRotation } from '../../plan/rotation-phases.ts';
 import { checkUnfinishedRemoval, checkUnfinishedRestore } from '../../plan/unfinished.ts';
+import { planUsers } from '../../plan/users.ts';
 
 const CHECKS = [checkUnfinishedRestore, checkUnfinishedRemoval, checkAuthority, checkRotation, checkSigning];
 
@@ -18,7 +19,9 @@ export const planClient = (commonName: string): OperationPlan => ({
     const { profile, observed, state, externalCa } = cluster.input;
     const findings = flattenFindings(CHECKS.map((check) => check(cluster)));
     if (findings.some(({ severity }) => severity === 'stop')) return { findings, actions: [] };
-    const actions = planClients(cluster).filter(({ id }) => id === `issue-client:${commonName}`);
+    const certificate = planClients(cluster).filter(({ id }) => id === `issue-client:${commonName}`);
+    // Authentication may be on without a limit in the profile.
+    const actions = [...certificate, ...planUsers(cluster)];
     const servingHosts = cluster.hosts.map(({ name }) => name).filter((name) => observed?.serving.includes(name));
     const absentHosts = profile.hosts.map(({ name }) => name).filter((name) => !servingHosts.includes(name));
     const keyAlgorithms = { ...state.resolved?.keyAlgorithms, ...externalCa?.keyAlgorithms };

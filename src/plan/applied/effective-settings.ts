@@ -207,7 +207,7 @@ function readClients(
   assumedSettings: Profile,
 ): Profile['certificates']['clients'] {
   const { clients } = assumedSettings.certificates;
-  if (!serves || observed === undefined) return clients;
+  if (!serves || observed === undefined || observed.usersProblem !== undefined) return clients;
   const limits = readAccess(observed.users);
   const toComparable = (access: unknown[] = []) => `${access.map((each) => JSON.stringify(each)).sort()}`;
   const listedClients = clients.map(({ access, ...client }) => {

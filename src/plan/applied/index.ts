@@ -191,8 +191,8 @@ function isPausedLimit(
   wantedProfile: Profile,
 ): boolean {
   const { allowed, observed } = input;
-  const hasAuthentication = observed?.users !== undefined;
-  if (hasAuthentication || !isClientLimit(difference)) return false;
+  const mayHaveAuthentication = (observed?.users ?? observed?.usersProblem) !== undefined;
+  if (mayHaveAuthentication || !isClientLimit(difference)) return false;
   if (recordedSettings === undefined) {
     // Without a record, only an upgrade or its rollback can assume that the limits were on before.
     // Outside an upgrade, `packages` is set only when the hosts go back to their earlier etcd.
