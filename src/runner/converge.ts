@@ -21,6 +21,7 @@ import { getArchiveSource } from '../plan/archive.ts';
 import type { Interaction, RunContext } from '../plan/interaction.ts';
 import { withSigningCa } from '../plan/rotation.ts';
 import { readProfile } from '../profile/read.ts';
+import { findRepository } from '../profile/repository.ts';
 import type { Profile, ProfileFile } from '../profile/schema.ts';
 import { type LoadedProfile, ProfileStore } from '../profile/store.ts';
 import { ClusterState } from '../state/cluster.ts';
@@ -90,6 +91,7 @@ export async function convergeOverSsh(
       wantedProfile,
       savedProfile: isGivenByPath ? undefined : uneditedProfile,
       profileByPath: isGivenByPath ? uneditedProfile : undefined,
+      repository: findRepository(request.profile),
       undoNewer: request.undoNewer,
       ownEdit: request.edit?.apply,
       owns: operation.owns,

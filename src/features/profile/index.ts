@@ -22,11 +22,11 @@ export const profile: Feature = {
       detail: t`view it, or export it for another computer`,
       // Recommended commands that the app can run at a key press.
       steps: {
-        'profile pull': () => ({
-          title: t`pull the changes; shows them first`,
-          key: 't',
-          operation: { kind: 'pull' },
-        }),
+        'profile pull': (_, advice) =>
+          // The key would edit a tracked file, and so block the `git pull` that the advice begins with.
+          advice.includes('git -C ')
+            ? undefined
+            : { title: t`pull the changes; shows them first`, key: 't', operation: { kind: 'pull' } },
         'profile edit': (_, advice) => ({
           // A field's path is the same in every language.
           ...(advice.includes('etcd.extraArgs')

@@ -21,6 +21,8 @@ export interface History {
   savedProfile: Profile | undefined;
   /** The file that the user gave by its path, before the operation's own edit. */
   profileByPath?: Profile | undefined;
+  /** The Git repository of a linked profile. */
+  repository?: string | undefined;
   /** `--undo-newer`: the run does not stop for changes that the profile lacks. */
   undoNewer?: boolean | undefined;
   /** Set if the user gave the profile by its path: the saved profile of the same cluster, which this run does not update. */

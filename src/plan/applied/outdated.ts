@@ -4,6 +4,7 @@
  * the "seen record" is this computer's copy of it. A record's `serial` rises with each change.
  */
 import { t } from '../../base/language.ts';
+import { quote } from '../../base/quote.ts';
 import { formatRetry } from '../../base/suggested-command.ts';
 import { formatMoment } from '../../base/time.ts';
 import { findListed, listMembers } from '../../etcd/members.ts';
@@ -117,7 +118,7 @@ export const describeOrigin = ({ date, hosts }: FoundRecord): string =>
 export function stopForProfile(
   cluster: ClusterView,
   record: FoundRecord,
-  { seenRecord, profileByPath }: History,
+  { seenRecord, profileByPath, repository }: History,
 ): PreflightFinding {
   const why = describeOrigin(record);
   const undo = [t`Or to undo them:`, formatRetry(getReplayCommand(cluster), { '--undo-newer': true })];
@@ -134,8 +135,15 @@ export function stopForProfile(
         ? t`The saved profile would undo changes that were applied from another file.`
         : t`The saved profile would undo changes that were made from another computer.`,
     why,
-    remedy: [t`To pull them:`, `etcd-wizard profile pull ${cluster.profileArg}`, ...undo],
+    remedy: [...adviseOnPull(cluster.profileArg, repository), ...undo],
   });
+}
+
+/** `profile pull` edits the file, after which Git refuses to pull the commit with the same change. So Git comes first. */
+function adviseOnPull(profileArg: string, repository: string | undefined): string[] {
+  const fromHosts = `etcd-wizard profile pull ${profileArg}`;
+  if (repository === undefined) return [t`To pull them:`, fromHosts];
+  return [t`To pull them:`, `git -C ${quote(repository)} pull`, t`If they were never committed:`, fromHosts];
 }
 
 /**

@@ -184,6 +184,15 @@ describe('a running cluster whose profile is linked', () => {
     expect(await readdir(repository)).toEqual(['lab.yaml']);
   });
 
+  it('is advised git pull first if it is behind, but only in a repository', async () => {
+    await writeFile(join(cluster.path, 'other.yaml'), `${committed}certificates: { extraSans: [etcd.home] }\n`);
+    await cluster.expectRun('replay other.yaml --yes', 0, []);
+    const readAdvice = async () => (await cluster.expectRun('plan lab', 1, [])).match(/git -C \S+ pull|profile pull/g);
+    expect(await readAdvice()).toEqual(['profile pull']);
+    await mkdir(join(repository, '.git'));
+    expect(await readAdvice()).toEqual(['git -C ~/git pull', 'profile pull']);
+  });
+
   it('names the file at the end of a setup, and only then', async () => {
     const replay = async () =>
       (await cluster.run(['replay', 'lab', '--yes', '--json'])).stdout.trim().split('\n').at(-1);
