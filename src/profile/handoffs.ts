@@ -51,9 +51,9 @@ export interface HandoffInput<Kind extends HandoffKind = HandoffKind> {
   packageOnlyHosts?: readonly string[] | undefined;
   /**
    * The password of a client whose certificate has no common name, which it needs once etcd's authentication is on.
-   * `path` is its file on this computer.
+   * `path` is its file on this computer, and `text` is absent if this computer lacks it.
    */
-  password?: { text: string; path: string };
+  password?: { text: string | undefined; path: string };
   /** The client's files are on the consumer's hosts. */
   isInstalled?: boolean;
   /** Absent if etcd was not asked, or did not answer. */

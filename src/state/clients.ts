@@ -21,6 +21,8 @@ const REVOKED = '.revoked';
 /** The name under which k3s's token is stored like a client's password, so that an export of the state includes it. */
 export const K3S_TOKEN = 'k3s-token';
 
+export const generatePassword = (): string => randomBytes(24).toString('base64url');
+
 export class ClientBundles {
   readonly #cluster: string;
   readonly #folder: string;
@@ -120,15 +122,16 @@ export class ClientBundles {
     return Object.fromEntries(entries.flat());
   }
 
-  /** Returns the password of a client that logs in to etcd by name, and creates it on first use. */
-  async readPassword(name: string): Promise<string> {
-    const path = this.getPasswordPath(name);
-    const savedPassword = (await readIfExists(path))?.trim();
-    if (savedPassword) return savedPassword;
-    const newPassword = randomBytes(24).toString('base64url');
-    await prepareFolder(this.#cluster);
-    await writeAtomic(path, `${newPassword}\n`, 0o600);
-    return newPassword;
+  /** The password of a client that logs in to etcd by name, if this computer has it. */
+  async findPassword(name: string): Promise<string | undefined> {
+    return (await readIfExists(this.getPasswordPath(name)))?.trim() || undefined;
+  }
+
+  /** Creates the password if this computer has none. Only for the step that puts it into effect, such as adding the user. */
+  async ensurePassword(name: string): Promise<string> {
+    const password = (await this.findPassword(name)) ?? generatePassword();
+    await this.replacePassword(name, password);
+    return password;
   }
 
   /** Lists a client's current password, then its former ones, newest first. The list is empty without a current one. */
@@ -146,6 +149,8 @@ export class ClientBundles {
   async replacePassword(name: string, password: string): Promise<void> {
     const path = this.getPasswordPath(name);
     const before = await readIfExists(path);
+    if (before?.trim() === password) return;
+    await prepareFolder(this.#cluster);
     const former = `${name}-${formatStamp(Date.now())}-${randomBytes(2).toString('hex')}`;
     if (before !== undefined) await writeAtomic(this.getPasswordPath(former), before, 0o600);
     await writeAtomic(path, `${password}\n`, 0o600);

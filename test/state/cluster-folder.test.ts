@@ -47,7 +47,7 @@ const WRITES: Readonly<Record<string, () => Promise<unknown>>> = {
   'issued certificates': () => state.saveIssued(ISSUED),
   'the journal': () => state.journal({}),
   'a client': () => state.clients.save({ spec: rootSpec, ...pair }),
-  'a password': () => state.clients.readPassword('root'),
+  'a password': () => state.clients.ensurePassword('root'),
 };
 
 it.each(Object.entries(WRITES))('a folder that others may read is closed before %s is written', async (_, write) => {
@@ -162,10 +162,10 @@ describe('a client', () => {
   });
 
   it('keeps its password, and gets a new one for an empty file', async () => {
-    const made = await state.clients.readPassword('root');
+    const made = await state.clients.ensurePassword('root');
     expect(made).toMatch(/^[\w-]{32}$/);
-    expect([read('clients/root.password'), await state.clients.readPassword('root')]).toEqual([`${made}\n`, made]);
+    expect([read('clients/root.password'), await state.clients.ensurePassword('root')]).toEqual([`${made}\n`, made]);
     writeFileSync(state.clients.getPasswordPath('root'), '\n');
-    expect(await state.clients.readPassword('root')).toMatch(new RegExp(`^(?!${made})[\\w-]{32}$`));
+    expect(await state.clients.ensurePassword('root')).toMatch(new RegExp(`^(?!${made})[\\w-]{32}$`));
   });
 });

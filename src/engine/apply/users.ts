@@ -25,7 +25,7 @@ export async function setUsers(context: ApplyContext, action: ActionOf<'users'>)
     // Recorded first: once the rights have changed, nothing else shows that the restarts are due.
     if (action.endsWatches) for (const { name } of profile.hosts) await state.saveUnreadTrust(name, true);
     for (const step of steps)
-      await changeUsers(client, step, step.passwordOf && (await state.clients.readPassword(step.passwordOf)));
+      await changeUsers(client, step, step.passwordOf && (await state.clients.ensurePassword(step.passwordOf)));
   };
   const refused = t`etcd’s users could not be updated.`;
   const unconfirmed = t`etcd did not confirm the change to its users.`;

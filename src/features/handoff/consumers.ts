@@ -73,13 +73,15 @@ export async function installFiles(
     hosts: readonly ConnectHost[];
     bundle: Bundle | undefined;
     settings: Rendered['file'];
+    /** The client's password for etcd, if the settings have one. */
+    password?: string | undefined;
     /** The `--host` of `handoff program`, which installs the same files again. */
     programHost?: string | undefined;
   },
   access: AccessOptions,
   prompts?: InstallPrompts,
 ): Promise<InstallResult & { failedMembers: string[] }> {
-  const { profile, kind, hosts, bundle, settings } = request;
+  const { profile, kind, hosts, bundle, settings, password } = request;
   const credentials = bundle?.credentials;
   if (bundle && credentials === undefined) {
     throw new WizardError('state', t`There is nothing to copy.`, {
@@ -90,8 +92,8 @@ export async function installFiles(
   const client = credentials && { name: bundle.client, ...credentials };
   if (client && request.place.needsRoot)
     await fetchMissingRoot(profile, new ClusterState(io.paths.state, profile.name), io.signal);
-  // Secret settings hold an etcd user's password. If the user has another one now, it is changed after the copy.
-  const login = client && settings?.isSecret ? await findOtherLogin(io, profile, client.name) : undefined;
+  // If the etcd user has another password now, it is changed after the copy.
+  const login = client && password ? await findOtherLogin(io, profile, client.name, password) : undefined;
   const failedMembers: string[] = [];
   const { changed, problems } = await installOnHosts(io, profile, {
     hosts,
@@ -120,8 +122,9 @@ export async function installFiles(
   });
   if (changed === 'declined') io.err(t`Nothing was changed.`);
   else if (credentials && !request.isCaOnly) {
+    const { clientLog, clients } = new ClusterState(io.paths.state, profile.name);
+    if (password) await clients.replacePassword(bundle.client, password);
     await login?.change();
-    const { clientLog } = new ClusterState(io.paths.state, profile.name);
     for (const { address } of hosts)
       await clientLog.add(credentials.certPem, t`${kind} on ${address}`, request.programHost);
   }

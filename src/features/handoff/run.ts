@@ -36,6 +36,7 @@ import { listEndpoints, recordInstall } from './connect/copies.ts';
 import { runDisconnect } from './connect/disconnect.ts';
 import { hasKubernetesData } from './connect/kubernetes.ts';
 import { connectOperation, openMetricsOperation } from './connect/operation.ts';
+import { hasLogin } from './connect/password.ts';
 import type { ConnectOptions } from './connect/run.ts';
 import { listKeysAsClient } from './connect/secrets.ts';
 import type { InstallResult } from './consumers.ts';
@@ -43,6 +44,7 @@ import { installFiles, locateConsumer } from './consumers.ts';
 import { installEtcdctl } from './etcdctl.ts';
 import { installHosts } from './hosts.ts';
 import { renderMemberFile } from './kubeadmcfg.ts';
+import { chooseInstallPassword } from './login.ts';
 import { formatMetricsFields, needsMetricsPort, withOpenMetrics } from './metrics-port.ts';
 import { renderDns } from './render/dns.ts';
 import { renderEtcdctl } from './render/etcdctl.ts';
@@ -99,11 +101,11 @@ export async function runHandoff(
   const handoff = await renderHandoff(io, profile, kind, profileArg, options);
   // etcdctl's installation was handled above, and dns has no files to install. Naming both narrows the type of `kind`.
   if (!install || kind === 'etcdctl' || kind === 'dns') return printHandoff(io, kind, options, handoff);
-  const { bundle, file: settingsFile } = handoff;
+  const { bundle, file: settingsFile, password } = handoff;
   const consumer = locateConsumer(profile, profileArg, kind);
   const { failedMembers: _silentMembers, ...installed } = await installFiles(
     io,
-    { profile, kind, bundle, settings: settingsFile, ...consumer },
+    { profile, kind, bundle, settings: settingsFile, password, ...consumer },
     options,
   );
   if (installed.changed !== 'declined') {
@@ -166,6 +168,8 @@ interface Handoff extends Rendered {
   /** `checked` as lines for the user, which are printed before the instructions. */
   checkNotes?: string[];
   installed?: InstallResult;
+  /** The client's password for etcd, which only `file` contains. */
+  password?: string | undefined;
   /** How to open the metrics port by hand. The app has a key for that instead. */
   metricsSteps?: string[];
 }
@@ -231,9 +235,10 @@ async function renderHandoff(
   const checked = check ? await runCheck() : undefined;
   const state = new ClusterState(io.paths.state, profile.name);
   const { resolved: fromEarlierRuns } = await state.read();
-  // An anonymous client's certificate has no common name, so it logs in with a password.
-  const hasLogin =
-    kind === 'patroni' && profile.certificates.clients.some((each) => each.commonName === client && each.anonymous);
+  const logsIn = hasLogin(profile, kind, client);
+  const findPassword = () =>
+    install ? chooseInstallPassword(io, profile, client, options) : state.clients.findPassword(client);
+  const password = logsIn ? await findPassword() : undefined;
   const oldestRecordedVersion = Object.values(fromEarlierRuns?.versions ?? {}).sort(compareVersions)[0];
   const listKeys = async (prefix: string) => credentials && listKeysAsClient(io, profile, credentials, prefix);
   const rendered = (RENDER[kind] as (input: HandoffInput) => Rendered)({
@@ -245,9 +250,7 @@ async function renderHandoff(
     files,
     version: checked?.version ?? oldestRecordedVersion,
     packageOnlyHosts: fromEarlierRuns?.packageOnlyHosts,
-    ...(hasLogin && {
-      password: { text: await state.clients.readPassword(client), path: state.clients.getPasswordPath(client) },
-    }),
+    ...(logsIn && { password: { text: password, path: state.clients.getPasswordPath(client) } }),
     isInstalled: install,
     hasKubernetesData: kind === 'kubeadm' && checked?.answered ? await hasKubernetesData({ listKeys }) : undefined,
   });
@@ -255,7 +258,7 @@ async function renderHandoff(
     const notes = [...rendered.notes, ...(await listNeedlessCertificateSteps(profile, profileArg, state))];
     return { ...rendered, notes, checked, checkNotes: checked && formatMetricsCheck(t`here`, checked) };
   }
-  return { ...rendered, bundle, checked, checkNotes: check ? formatCheck(bundle, profileArg, checked) : [] };
+  return { ...rendered, bundle, password, checked, checkNotes: check ? formatCheck(bundle, profileArg, checked) : [] };
 }
 
 async function listNeedlessCertificateSteps(

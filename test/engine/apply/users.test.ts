@@ -49,7 +49,7 @@ it.each<[string, Given]>([
   const hosts = [{ name: 'pi1', address: '127.0.0.1', clientPort: server.port }];
   const context = {
     profile: profileOf({ hosts, ...(isLimited && { certificates: { clients: CLIENTS } }) }),
-    state: { clients: { readPassword: async (name: string) => `password-of-${name}` } },
+    state: { clients: { ensurePassword: async (name: string) => `password-of-${name}` } },
     operation: { allowed: { absentMembers: off } },
     credentials: async () => ({ caPem: '' }),
     plain: true,

@@ -65,7 +65,7 @@ it('updates a copy that 1.0 recorded, adds no settings, and does not bring back 
 
 it('keeps the stored K3s token when a server reports another one', async () => {
   await connect('pi1');
-  const first = await cluster.state.clients.readPassword('k3s-token');
+  const first = await cluster.state.clients.findPassword('k3s-token');
   const { answer } = cluster.hosts.pi1;
   cluster.hosts.pi1.answer = (request) =>
     request.script.includes('server/token') ? { stdout: 'token\trotated\n' } : answer(request);

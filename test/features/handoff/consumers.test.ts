@@ -42,11 +42,11 @@ certificates: { clients: [{ commonName: root }, { commonName: patroni, anonymous
     'username: patroni',
     '/etc/patroni/etcd-lab/etcd3.yml 0640 root:postgres',
   ]);
-  expect(shown).not.toContain(await cluster.state.clients.readPassword('patroni'));
+  expect(shown).not.toContain(await cluster.state.clients.findPassword('patroni'));
   other.answer = ({ args }) => ({ code: args[0] === 'postgres' ? 1 : 0 });
   await cluster.expectRun(command, 1, 'The account postgres does not exist.');
   const settings = other.files.get('/etc/patroni/etcd-lab/etcd3.yml')?.text ?? '';
-  expect(settings).toContain(`password: ${await cluster.state.clients.readPassword('patroni')}`);
+  expect(settings).toContain(`password: ${await cluster.state.clients.findPassword('patroni')}`);
 });
 
 it('writes Prometheus’ targets, without a certificate where metrics need none', async () => {

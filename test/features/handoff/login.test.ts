@@ -40,7 +40,7 @@ it('changes another password to that of this computer, only after confirmation',
   expect(declined).toContain('Copy these files and change the password of etcd user patroni? [y/N]');
   expect(changes).toEqual([]);
   await cluster.show(`${INSTALL} --yes`);
-  expect(changes).toEqual([`patroni ${await cluster.state.clients.readPassword('patroni')}`]);
+  expect(changes).toEqual([`patroni ${await cluster.state.clients.findPassword('patroni')}`]);
 });
 
 it('leaves a password alone that works', async () => {

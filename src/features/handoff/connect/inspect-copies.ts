@@ -16,6 +16,7 @@ import type { ClientConnections } from './connections.ts';
 import { type Copy, isOutdated, listClientCas } from './copies.ts';
 import { isRequested, isUnlisted } from './eligibility.ts';
 import { type Inspection, inspectCopy } from './inspect.ts';
+import { choosePassword, createPasswordError, hasLogin } from './password.ts';
 import { isReissued, stopConnecting, warnOfUnlistedClient, warnOutdated } from './plan.ts';
 import { PROGRAMS } from './programs.ts';
 
@@ -46,7 +47,7 @@ export const isStop = ({ severity }: PreflightFinding): boolean => severity === 
 
 /**
  * Connected copies are inspected in every run. Those from `--install` are inspected only if they are outdated, or in a
- * restore.
+ * restore, or if etcd may be given their password.
  * @param trustedCopies all copies but those whose host may be compromised (`isWithheld`)
  */
 export async function inspectCopies(context: Context, trustedCopies: readonly Copy[]): Promise<Outcome> {
@@ -55,19 +56,36 @@ export async function inspectCopies(context: Context, trustedCopies: readonly Co
   const { connects, restores, formerUrls } = options.operation;
   const cas = await listClientCas(run.state);
   const needsUpdate = (copy: Copy) => isReissued(plan, copy) || isOutdated(copy, run.profile, known, cas);
-  const copies = trustedCopies.filter((copy) => copy.isConnected || needsUpdate(copy) || restores);
+  const changesUsers = plan.actions.some(({ kind }) => kind === 'users');
+  const logins = trustedCopies.filter(({ kind, client }) => hasLogin(run.profile, kind, client));
+  const needsLogins = changesUsers || logins.some((copy) => copy.isConnected || needsUpdate(copy));
+  const copies = trustedCopies.filter(
+    (copy) => copy.isConnected || needsUpdate(copy) || restores || (needsLogins && logins.includes(copy)),
+  );
   const hosts = copies.map(({ host }) => host);
   const areHostsRequired = connects !== undefined;
   await connections.open(hosts, options.emit, areHostsRequired);
   const revokedSerials = listRevokedSerials(plan);
   const clientLog = revokedSerials.length > 0 ? await run.state.clientLog.read() : [];
-  const inspect = async (copy: Copy) =>
-    inspectCopy(run, copy, connections.get(copy.host), {
+  const passwords = await choosePasswords(
+    context,
+    logins.filter((copy) => copies.includes(copy)),
+  );
+  const lacksPassword = (copy: Copy) => logins.includes(copy) && !passwords.has(copy.client ?? '');
+  const [lockedOut] = copies.filter(lacksPassword);
+  // etcd would get a new password, which the program does not have.
+  if (lockedOut?.client && changesUsers && !restores) throw createPasswordError(run, lockedOut.client);
+  const inspect = async (copy: Copy) => {
+    const transport = connections.get(copy.host);
+    if (lacksPassword(copy)) throw createPasswordError(run, copy.client ?? '');
+    return inspectCopy(run, copy, transport, {
+      password: passwords.get(copy.client ?? ''),
       isReissued: isReissued(plan, copy),
       revoked: revokedSerials,
       replacesLeftovers: isRequested(options, copy),
       needsHelpers: isRequested(options, copy) || restores !== undefined || formerUrls !== undefined,
     });
+  };
   const results = await Promise.all(
     copies.map(async (copy) => ({ copy, result: await inspect(copy).catch(asWizardError) })),
   );
@@ -75,7 +93,13 @@ export async function inspectCopies(context: Context, trustedCopies: readonly Co
 
   const allInspections = results.flatMap(({ result }) => (result instanceof WizardError ? [] : result));
   const outcomes = results.map(({ copy, result }): Partial<Outcome> => {
-    if (result instanceof WizardError) return classifyFailure(context, copy, result, needsUpdate(copy));
+    if (result instanceof WizardError)
+      return classifyFailure(
+        context,
+        copy,
+        result,
+        needsUpdate(copy) || (lacksPassword(copy) && connections.has(copy.host)),
+      );
     // The plan's revocations include those that only the members knew of, because another computer made them.
     const installedSerial = findInstalledSerial(result, clientLog);
     const revocation = plan.resolved.revoked?.find(({ serial }) => serial === installedSerial);
@@ -90,6 +114,20 @@ export async function inspectCopies(context: Context, trustedCopies: readonly Co
     findings: uniqBy(findings, ({ what, hosts }) => `${what} ${hosts}`),
     warnings: outcomes.flatMap((each) => each.warnings ?? []),
   };
+}
+
+/** @returns by client; one whose password cannot be found is left out */
+async function choosePasswords({ run, connections, options, plan }: Context, logins: readonly Copy[]) {
+  const passwords = new Map<string, string>();
+  // A restore replaces etcd's users, so the present ones say nothing.
+  const isServing = plan.state === 'running' && options.operation.restores === undefined;
+  for (const [client, copies] of Map.groupBy(logins, ({ client = '' }) => client)) {
+    const hosts = copies.map(({ host }) => (connections.has(host) ? connections.get(host) : undefined));
+    const password = await choosePassword(run, client, hosts, isServing).catch(() => undefined);
+    if (password !== undefined) passwords.set(client, password);
+  }
+  options.signal.throwIfAborted();
+  return passwords;
 }
 
 /** The serial number of the certificate on the host, or else of the one that this computer last installed there. */

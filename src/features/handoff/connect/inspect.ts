@@ -22,6 +22,7 @@ import type { Install } from '../install.ts';
 import { BUNDLE, bundleFolders, isOurScript, PROFILE_SCRIPT } from '../render/etcdctl.ts';
 import { getInstallPlace } from '../render/places.ts';
 import { type Copy, describeCertificate, listEndpoints, listFingerprints, tryInspect } from './copies.ts';
+import { hasLogin } from './password.ts';
 import type { ProgramHost, ProgramInput } from './program.ts';
 import { PROGRAMS } from './programs.ts';
 
@@ -59,6 +60,8 @@ interface InspectOptions {
   needsHelpers?: boolean;
   /** The serial numbers of revoked certificates. */
   revoked?: readonly string[];
+  /** For a program that logs in to etcd. */
+  password?: string | undefined;
 }
 
 /** @throws WizardError if the host fails, or has files that must not be replaced */
@@ -66,7 +69,7 @@ export async function inspectCopy(
   run: ClientAccess,
   copy: Copy,
   transport: Transport,
-  { isReissued = false, replacesLeftovers = false, needsHelpers = false, revoked = [] }: InspectOptions = {},
+  { isReissued = false, replacesLeftovers = false, needsHelpers = false, revoked = [], password }: InspectOptions = {},
 ): Promise<Inspection> {
   const { profile, state } = run;
   // A connected copy's host is in the profile, and gets all of its files. Any other copy is from `--install`, and only
@@ -74,7 +77,7 @@ export async function inspectCopy(
   const { kind, host, isConnected } = copy;
   const user = kind === 'etcdctl' ? (copy.record?.user ?? getLoginUser(transport)) : undefined;
   const paths = getPaths(profile, copy, user);
-  const input = await buildInput(run, copy, paths);
+  const input = await buildInput(run, copy, paths, password);
   const credentials = await readCredentials(state, copy, isReissued);
   const settings = PROGRAMS[kind].listSettings(input);
   // etcdctl lists no settings file: its settings are in the script that login shells read.
@@ -222,7 +225,12 @@ function getPaths({ name }: Profile, { kind }: Copy, user = ''): ClientFiles {
   return { ca: inUserFolder(BUNDLE.ca), cert: inUserFolder(BUNDLE.cert), key: inUserFolder(BUNDLE.key) };
 }
 
-async function buildInput(run: ClientAccess, { kind, client = '' }: Copy, files: ClientFiles): Promise<ProgramInput> {
+async function buildInput(
+  run: ClientAccess,
+  { kind, client = '' }: Copy,
+  files: ClientFiles,
+  password: string | undefined,
+): Promise<ProgramInput> {
   const { profile, state } = run;
   const { resolved } = await state.read();
   const input: ProgramInput = {
@@ -235,9 +243,7 @@ async function buildInput(run: ClientAccess, { kind, client = '' }: Copy, files:
     packageOnlyHosts: resolved?.packageOnlyHosts,
     isInstalled: true,
   };
-  // An anonymous client's certificate has no common name, so it logs in to etcd with a password.
-  if (kind === 'patroni' && profile.certificates.clients.some((each) => each.commonName === client && each.anonymous))
-    input.password = { text: await state.clients.readPassword(client), path: state.clients.getPasswordPath(client) };
+  if (hasLogin(profile, kind, client)) input.password = { text: password, path: state.clients.getPasswordPath(client) };
   return input;
 }
 

@@ -83,8 +83,7 @@ export async function planToken(hosts: readonly ProgramHost[], access: SecretAcc
         ? [t`Saved the token that K3s uses. Save a new recovery kit:`, `  ${formatKitCommand(access.profileArg)}`]
         : [];
       if (receivers.length === 0) return { lines };
-      // Without any token, `readPassword` creates one and saves it on this computer.
-      const content = Buffer.from(`token: ${JSON.stringify(token ?? (await clients.readPassword(K3S_TOKEN)))}\n`);
+      const content = Buffer.from(`token: ${JSON.stringify(token ?? (await clients.ensurePassword(K3S_TOKEN)))}\n`);
       return { lines, file: { path: TOKEN_DROP_IN, content, mode: 0o600, owner: 'root', group: 'root' } };
     },
   };

@@ -170,8 +170,13 @@ export class CopyUpdater implements ClientUpdater {
     return this.#copies.filter((copy) => copy.kind === kind && !reached.includes(copy)).map(({ host }) => host);
   }
 
-  /** Records the withheld copies as revoked, because a replay that finishes an interrupted run must withhold the same keys. */
+  /**
+   * Saves the programs' passwords, which etcd may get next. Records the withheld copies as revoked, because a replay that
+   * finishes an interrupted run must withhold the same keys.
+   */
   async begin(): Promise<void> {
+    for (const { client, password } of this.#inspections.map(({ input }) => input))
+      if (password?.text) await this.#run.state.clients.replacePassword(client, password.text);
     const records = this.#withheld.map(({ kind, host, record }) => ({
       kind,
       host: host.name,
@@ -203,7 +208,12 @@ export class CopyUpdater implements ClientUpdater {
     const write = async (each: Inspection) => {
       const { copy, transport } = each;
       const revoked = listRevokedSerials(plan);
-      const inspectOptions = { replacesLeftovers: isRequested(options, copy), needsHelpers: true, revoked };
+      const inspectOptions = {
+        replacesLeftovers: isRequested(options, copy),
+        needsHelpers: true,
+        revoked,
+        password: each.input.password?.text,
+      };
       // The copy is inspected again, because its new certificate did not exist when the plan was made.
       const { files, folders = [] } = (await inspectCopy(this.#run, copy, transport, inspectOptions)).install;
       files.unshift(...(each.hostFiles ?? []));

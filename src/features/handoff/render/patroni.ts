@@ -18,9 +18,11 @@ export function assertPatroniCanConnect({ ca }: Profile, profileArg: string): vo
   throw new WizardError('preflight', what, { why, next: remedy });
 }
 
+export const getSectionFile = ({ name }: Profile): string => `/etc/patroni/etcd-${name}/etcd3.yml`;
+
 export function renderPatroni(input: HandoffInput<'patroni'>): Rendered {
-  const { endpoints, profile, version, client, password, isInstalled } = input;
-  const { files, folders } = getInstallPlace('patroni', profile.name);
+  const { endpoints, profile, version, client, password } = input;
+  const { files } = getInstallPlace('patroni', profile.name);
   const { ca, cert, key } = files;
   const etcd3 = {
     // Patroni takes no URLs here.
@@ -33,11 +35,11 @@ export function renderPatroni(input: HandoffInput<'patroni'>): Rendered {
     ...(password && { username: client }),
   };
   const render = (section: object) => stringify({ etcd3: section }, { lineWidth: 0 });
-  const path = `${folders[0]?.path}/etcd3.yml`;
+  const path = getSectionFile(profile);
   return {
     // The printed section omits the password. Only the file for the hosts has it.
     content: render(etcd3).trimEnd(),
-    ...(password && { file: { path, content: render({ ...etcd3, password: password.text }), isSecret: true } }),
+    ...(password?.text && { file: { path, content: render({ ...etcd3, password: password.text }), isSecret: true } }),
     notes: [
       t`On every PostgreSQL host, add this to the Patroni configuration, replacing the section for any other store (etcd, consul, zookeeper).`,
       t`On Debian, edit /etc/patroni/VERSION-NAME.yml after pg_createconfig_patroni has created it: that tool fails if dcs.yml contains paths.`,
@@ -51,9 +53,7 @@ export function renderPatroni(input: HandoffInput<'patroni'>): Rendered {
       // the old certificate, until it restarts.
       ...(password
         ? [
-            isInstalled
-              ? t`Use the copy of this section in ${path} on those hosts, which includes the password of etcd user ${client}.`
-              : t`This output omits the password of etcd user ${client}, which is in ${password.path} on this computer. --install copies the complete section to ${path}.`,
+            describePassword(input, password),
             t`Restart Patroni with it before you restrict clients (access in the profile).`,
           ]
         : [
@@ -62,4 +62,16 @@ export function renderPatroni(input: HandoffInput<'patroni'>): Rendered {
       ...listFileNotes('patroni', input),
     ],
   };
+}
+
+function describePassword(
+  { profile, client, isInstalled }: HandoffInput<'patroni'>,
+  password: NonNullable<HandoffInput['password']>,
+): string {
+  const path = getSectionFile(profile);
+  if (isInstalled)
+    return t`Use the copy of this section in ${path} on those hosts, which includes the password of etcd user ${client}.`;
+  if (password.text === undefined)
+    return t`This computer has no password for etcd user ${client}. --install keeps the one in ${path} on those hosts, or creates one. To use your own, write it to ${password.path}.`;
+  return t`This output omits the password of etcd user ${client}, which is in ${password.path} on this computer. --install copies the complete section to ${path}.`;
 }
