@@ -6,7 +6,7 @@ import { t } from '../../base/language.ts';
 import { getQuorum } from '../../etcd/members.ts';
 import { toRootCommands } from '../../hosts/service-commands.ts';
 import { getInit } from '../../runtimes/init.ts';
-import { canSkipHosts } from '../allowed.ts';
+import { canSkipHosts, isRestore } from '../allowed.ts';
 import { adviseUnmount } from '../disks/advice.ts';
 import { type PreflightFinding, stop } from '../finding.ts';
 import { wasStarted } from '../first-start.ts';
@@ -134,10 +134,10 @@ export const checkLogs: Check = (cluster) => {
     });
   }
   // If no member answers and this computer has never run against the cluster, an empty host may be a new member or one
-  // that lost its data.
+  // that lost its data. A restore starts neither without data.
   const possiblyLost =
     input.observed === undefined && !isKnownCluster(input.state) && hosts.some(({ hasStarted }) => hasStarted)
-      ? emptyHosts.filter((view) => !lostMembers.includes(view))
+      ? emptyHosts.filter((view) => !lostMembers.includes(view) && !isRestore(input))
       : [];
   // Without a majority the remaining members cannot add new ones.
   const { length: total } = profile.hosts;

@@ -77,6 +77,21 @@ describe('a restore', () => {
     expect(steps(plan(world), 'pi2')[0]).toBe('0 snapshot-restore');
   });
 
+  it('continues on blank hosts after only some of them have got their data', () => {
+    const world = newWorld({ etcd: { token: RESTORE.token } });
+    const first = planCluster(world.input);
+    carryOut(
+      world,
+      first,
+      first.actions.filter(({ host }) => host !== 'pi1'),
+    );
+    stopAll(world);
+    // The token is recorded only once all hosts have the data.
+    Object.assign(world.input.state, { resolved: undefined, restore: { ...RESTORE, exchanges: true } });
+    expect(stopsOf(plan(world))).toBe('');
+    expect(steps(plan(world))).toContain('1 snapshot-place');
+  });
+
   it('continues with a newer etcd that a rolling upgrade could not reach in one step', () => {
     const world = podWorld({ etcd: { version: '3.6.4', token: RESTORE.token } });
     const first = planCluster(world.input);
