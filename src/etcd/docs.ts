@@ -1,6 +1,8 @@
 /** Renders the table of known faults for the documentation. */
-import { listFaultyReleases } from './known-faults.ts';
+
+import { isAffected, listFaultyReleases } from './known-faults.ts';
 import { KNOWN_FAULTS, type KnownFault } from './known-faults-table.ts';
+import { LATEST_RELEASES } from './release-table.ts';
 
 const SEVERITIES: Record<KnownFault['severity'], string> = {
   data: 'Data loss, corruption or inconsistency',
@@ -19,7 +21,10 @@ export function renderReleasesTable(): string {
     ...KNOWN_FAULTS.filter((fault) => fault.severity === severity).map((fault) => {
       // A link whose text is the URL's last segment: the issue number or advisory ID.
       const source = `[${/[^/]+$/.exec(fault.source)?.[0]}](${fault.source})`;
-      return `| ${listFaultyReleases(fault).join(', ')} | ${fault.harm} | ${listFixes(fault).join(', ') || 'a later minor version'} | ${source} |`;
+      const unfixed = LATEST_RELEASES.every((each) => isAffected(fault, each))
+        ? 'no release yet'
+        : 'a later minor version';
+      return `| ${listFaultyReleases(fault).join(', ')} | ${fault.harm} | ${listFixes(fault).join(', ') || unfixed} | ${source} |`;
     }),
   ]);
   return ['| versions | impact | fixed in | source |', '|---|---|---|---|', ...rows].join('\n');

@@ -9,6 +9,8 @@ import { t } from '../base/language.ts';
 export type Need =
   /** Users and roles of etcd are switched on. */
   | 'auth'
+  /** Users are switched on, and one has the common name of a member's server certificate. */
+  | 'server-is-user'
   /** Members are added, replaced or removed. */
   | 'member-changes'
   /** A member has no vote yet. */
@@ -209,6 +211,13 @@ export const KNOWN_FAULTS: readonly KnownFault[] = [
     source: issue(20370),
   },
   {
+    id: 'old-log-entries',
+    severity: 'start',
+    harm: t`Members with a log from 3.5 can crash at startup.`,
+    affected: { '3.7': [0, 4] },
+    source: issue(22804),
+  },
+  {
     id: 'old-log-format',
     severity: 'start',
     harm: t`Non-root members can crash at startup.`,
@@ -241,6 +250,14 @@ export const KNOWN_FAULTS: readonly KnownFault[] = [
     source: issue(10366),
   },
   {
+    id: 'gateway-identity',
+    severity: 'security',
+    harm: t`JSON requests can act as the server’s user.`,
+    needs: 'server-is-user',
+    affected: { '3.3': [11], '3.4': [0], '3.5': [0], '3.6': [0], '3.7': [0] },
+    source: issue(23151),
+  },
+  {
     id: 'rights-while-full',
     severity: 'security',
     harm: t`While the database is full, any user can delete.`,
@@ -263,6 +280,14 @@ export const KNOWN_FAULTS: readonly KnownFault[] = [
     needs: 'auth',
     affected: { '3.3': [0], '3.4': [0, 44], '3.5': [0, 30], '3.6': [0, 11] },
     source: advisory('GHSA-rfx7-8w68-q57q'),
+  },
+  {
+    id: 'empty-range-end',
+    severity: 'security',
+    harm: t`Access to one key allows using all keys after it.`,
+    needs: 'auth',
+    affected: { '3.3': [0], '3.4': [0], '3.5': [0, 37], '3.6': [0, 18], '3.7': [0, 5] },
+    source: issue(22867),
   },
 
   {

@@ -5,6 +5,7 @@ import { EndpointClient } from '../etcd-client/endpoint.ts';
 import { dialFromHost } from '../hosts/pipe.ts';
 import type { Transport } from '../hosts/transport.ts';
 import type { TlsCredentials } from '../pki/types.ts';
+import { watchGatewayUser } from './gateway-user.ts';
 import { watchIgnoredWrites } from './ignored-writes.ts';
 import { MAX_METRICS_BYTES, readMetrics } from './metrics.ts';
 import { sampleEndpoint } from './sample.ts';
@@ -18,7 +19,10 @@ export interface LinkOptions {
   fallback?: Dial | undefined;
   /** The member may still serve only plain HTTP, as in an adopted cluster, so that is tried too. */
   plain?: boolean | undefined;
-  /** Also checks that a leader has the right voters and applies writes, which may take a second connection. */
+  /**
+   * Also checks that a leader has the right voters and applies writes, which may take a second connection, and that the
+   * JSON gateway is no etcd user.
+   */
   checksWrites?: boolean | undefined;
   /** While the fallback is in use, the direct route is tried in the background. */
   returnsToDirect?: boolean | undefined;
@@ -58,6 +62,7 @@ export class Link {
   readonly #hasBothSchemes: boolean;
   readonly #checkWrites: ReturnType<typeof watchIgnoredWrites> | undefined;
   readonly #checkVoters: ReturnType<typeof watchVoters> | undefined;
+  readonly #checkGateway: ReturnType<typeof watchGatewayUser> | undefined;
   readonly #returnsToDirect: boolean;
   #isTryingDirect = false;
   #active: Route;
@@ -70,6 +75,7 @@ export class Link {
     this.endpoint = endpoint;
     this.#checkWrites = options.checksWrites ? watchIgnoredWrites() : undefined;
     this.#checkVoters = options.checksWrites ? watchVoters() : undefined;
+    this.#checkGateway = options.checksWrites ? watchGatewayUser() : undefined;
     this.#returnsToDirect = options.returnsToDirect === true;
     const { dial, fallback, plain, timeouts } = options;
     const createRoutes = (url: string): Route[] => {
@@ -169,6 +175,7 @@ export class Link {
     let sample = await sampleEndpoint(route.client, this.endpoint);
     if (this.#checkWrites) sample = await this.#checkWrites(sample, route);
     if (this.#checkVoters) sample = await this.#checkVoters(sample, route.client);
+    if (this.#checkGateway) sample = await this.#checkGateway(sample, route.client);
     return route.viaSsh ? { ...sample, viaSsh: true } : sample;
   }
 

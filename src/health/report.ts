@@ -1,5 +1,6 @@
 /** Builds a health report from the members' answers, whether the health pane or the doctor has asked them. */
 
+import { formatList } from '../base/format.ts';
 import { t } from '../base/language.ts';
 import type { EtcdMember } from '../etcd/members.ts';
 import { isHttp } from '../etcd/peer-tls.ts';
@@ -79,6 +80,8 @@ export async function buildHealthReport(
     ...(lacksLimits ? [t`Client access limits are disabled: every client can read and write all keys.`] : []),
     ...features.flatMap(({ notSetUp }) => notSetUp ?? []),
   ].map((problem) => (canReplay ? [problem, t`To enable them: ${replayCommand}`].join(' ') : problem));
+  const leaking = samples.flatMap(({ endpoint, gatewayUser }) => (gatewayUser === undefined ? [] : endpoint.name));
+  const leaks = leaking.length > 0 ? [describeGatewayLeak(leaking, replayCommand)] : [];
   const canRetryBackups = canReplay && features.some(({ unmet }) => unmet?.backups === 'failing');
   const bytesInUse = Math.max(...samples.flatMap(({ dbInUseBytes }) => dbInUseBytes ?? []));
   const health = evaluateHealth(samples, {
@@ -99,7 +102,12 @@ export async function buildHealthReport(
     unfinished,
     running,
     waitingRotation,
-    warnings: [...(canRetryBackups ? [t`To retry the backups: ${replayCommand}`] : []), ...unapplied, ...warnings],
+    warnings: [
+      ...(canRetryBackups ? [t`To retry the backups: ${replayCommand}`] : []),
+      ...leaks,
+      ...unapplied,
+      ...warnings,
+    ],
   });
   // A cluster that does not serve has more urgent problems, and may have no data to put into a new kit.
   const isServing = health.state === 'healthy' || health.state === 'degraded';
@@ -110,8 +118,20 @@ export async function buildHealthReport(
     ...(outdatedPack && { outdatedPack }),
     ...(unappliedEdits && { unappliedEdits }),
   };
-  return withUnmet(report, [...features.map(({ unmet }) => unmet), { limits: lacksLimits ? 'failing' : undefined }]);
+  const areLimitsFailing = lacksLimits || (hasLimitedClients && leaks.length > 0);
+  return withUnmet(report, [
+    ...features.map(({ unmet }) => unmet),
+    { limits: areLimitsFailing ? 'failing' : undefined },
+  ]);
 }
+
+const describeGatewayLeak = (members: readonly string[], replayCommand: string | undefined): string =>
+  [
+    t`A client certificate without a common name can bypass etcd’s logins on ${formatList(members)}: the server certificate has the name of an etcd user, and JSON requests get that user’s rights.`,
+    replayCommand === undefined
+      ? t`Issue server certificates with a common name that no etcd user has, and restart the members.`
+      : t`To replace it: ${replayCommand}`,
+  ].join(' ');
 
 /** Guard: a cluster is not healthy while a part of its profile is seen to be without effect. What is unknown does not count. */
 function withUnmet(health: ClusterHealth, parts: readonly (Unmet | undefined)[]): ClusterHealth {

@@ -55,6 +55,8 @@ export interface Sample extends Partial<StatusFields> {
   ignoresWrites?: true;
   /** It leads with other voters than the member list has. */
   hasWrongVoters?: true;
+  /** The etcd user whose name its server certificate has, and whose rights JSON requests without a login can get. */
+  gatewayUser?: string;
   /** The endpoint's own certificate, leaf first. */
   chain: CertificateInfo[];
   /** etcd's message if its users and roles deny this client's read; other requests may be allowed. */

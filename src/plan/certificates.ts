@@ -14,7 +14,7 @@ import { listEffectiveNames } from './allowed-names.ts';
 import { findRecord } from './applied/record.ts';
 import type { RequestRecord } from './controller-state.ts';
 import type { PlanInput } from './input.ts';
-import { chainsTo, findLeafProblems, findNearestCa, listLeafSpecs } from './leaves.ts';
+import { chainsTo, findLeafProblems, findNearestCa, lendsRights, listLeafSpecs } from './leaves.ts';
 import { listKeptAddresses } from './moves.ts';
 import { findNewerRequest, findOpenRequest, getPendingKeyPath, isAcceptedImport } from './requests.ts';
 import { isRevoked } from './revocation.ts';
@@ -171,7 +171,10 @@ function findReasons(
   if (existing === undefined || expectedIssuer === undefined) return [t`its CA is new`];
   if (signingCa && signingCa.fingerprint !== expectedIssuer.fingerprint) return [t`it was signed by the old CA`];
   const tolerated = getToleratedAdditions(input, leaf, existing);
-  const reasons = findLeafProblems(leaf, existing, input.now, expectedIssuer, intermediates, tolerated);
+  const reasons = [
+    ...findLeafProblems(leaf, existing, input.now, expectedIssuer, intermediates, tolerated),
+    ...(lendsRights(input, leaf, existing) ? [t`it has the name of an etcd user`] : []),
+  ];
   if (reasons.length > 0 || !isRenewal(input)) return reasons;
   const timeLeft = t`${formatCount(countDaysLeft(existing.notAfter, input.now), 'day')} left`;
   if (isRenewalDue(existing, input.now)) return [t`${timeLeft}, past two-thirds of its lifetime`];

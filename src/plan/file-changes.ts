@@ -13,6 +13,7 @@ import { listProgramChanges } from './archive-actions.ts';
 import { listCertificateChanges } from './certificate-changes.ts';
 import { checkHostCertificates, type DueLeaf, isDue } from './certificates.ts';
 import { canStop, getServiceName, listConflictingFolders, mustStopFormerMember } from './foreign-etcd.ts';
+import { lendsRights } from './leaves.ts';
 import { renderMemberFiles } from './member-files.ts';
 import { planFileModes, planFolderModes } from './modes.ts';
 import { listExpiredKeys } from './replaced-keys.ts';
@@ -87,6 +88,8 @@ export function planHostFiles(cluster: ClusterView, view: HostView): HostFiles {
       restart.push(t`it has not restarted since its trusted CAs or the clients’ access changed`);
     if (closesConnections) restart.push(t`connections with revoked certificates must be closed`);
   } else if (missedNewCa(cluster, view)) restart.push(t`the trusted CA is read only at startup`);
+  if (certificates.files.some(({ needsRestart }) => needsRestart))
+    restart.push(t`its JSON gateway acts as an etcd user until then`);
   if (certificates.whileStopped) restart.push(t`its certificates are replaced while it is stopped`);
   return {
     files,
@@ -216,7 +219,11 @@ function planCertificates(cluster: ClusterView, view: HostView) {
       const reason = reasons.join(', ') || t`renewed along with the other certificates`;
       // The contents: what an external CA has returned, with the key that waits on the host, or else a pair to issue.
       const pair = getPair(leaf, request, facts.files[getPendingKeyPath(layout, leaf)]);
-      const certificate = planFile(cert, pair.certificate, layout.certificateFile, stale, reason);
+      // The gateway keeps its connection, and with it the old certificate's name.
+      const needsRestart = stale && each.existing && lendsRights(cluster.input, leaf, each.existing);
+      const certificate = planFile(cert, pair.certificate, layout.certificateFile, stale, reason).map(
+        (file): FileChange => ({ ...file, ...(needsRestart && { needsRestart }) }),
+      );
       const privateKey = planFile(key, pair.key, layout.keyFile, stale, reason);
       return replacesAll ? [...certificate, ...privateKey] : [...privateKey, ...certificate];
     }),

@@ -7,9 +7,11 @@ import { t } from '../base/language.ts';
 import { countDaysLeft, getLifeShare, getValidity } from '../pki/expiry.ts';
 import { normalizeIp } from '../pki/ip.ts';
 import type { CertificateInfo, LeafSpec } from '../pki/types.ts';
+import { hasLimitedClients } from '../profile/client-access.ts';
 import { usesKubeadmLayout } from '../profile/kubeadm.ts';
 import { isDnsName } from '../profile/names.ts';
 import type { KeyAlgorithm, Profile } from '../profile/schema.ts';
+import type { PlanInput } from './input.ts';
 
 /**
  * Fraction of a certificate's life after which an ordinary run renews it. That is later than with `certs renew`, so
@@ -41,15 +43,22 @@ export function listLeafSpecs(
   const common = { keyAlgorithm, validityDays };
   const extraNames = extraSans.filter((each) => isIP(each) === 0);
   const extraAddresses = extraSans.filter((each) => isIP(each) !== 0);
-  const memberLeaves = profile.hosts.flatMap(({ name, address, dnsNames }): LeafSpec[] => {
-    // A Vault role allows only DNS names as common names, and a member's name is often not one.
-    const commonName = profile.ca.source === 'vault' ? (dnsNames[0] ?? name) : name;
-    const hostFields = { ...common, host: name, commonName };
+  // A Vault role allows only DNS names as common names, and a member's name is often not one.
+  const getHostName = ({ name, dnsNames }: Profile['hosts'][number]) =>
+    profile.ca.source === 'vault' ? (dnsNames[0] ?? name) : name;
+  // etcd's JSON gateway acts under the server certificate's name, so no client may have it. That certificate is for
+  // "localhost" anyway, so every CA signs this name.
+  const clientNames = [...profile.hosts.map(getHostName), ...clients.map(({ commonName }) => commonName)];
+  const serverName = clientNames.includes('localhost') ? 'etcd server' : 'localhost';
+  const memberLeaves = profile.hosts.flatMap((host): LeafSpec[] => {
+    const { name, address, dnsNames } = host;
+    const hostFields = { ...common, host: name, commonName: getHostName(host) };
     return [
       {
         ...hostFields,
         id: `${name}/server`,
         role: 'server',
+        commonName: serverName,
         anchor: 'client',
         dnsNames: uniq([...dnsNames, ...extraNames, 'localhost', ...requiredNames('client')]),
         ipAddresses: uniq([address, ...extraAddresses, '127.0.0.1', '::1'].map(normalizeIp)),
@@ -89,6 +98,21 @@ export function listLeafSpecs(
     ...leaf,
     keyAlgorithm: keyAlgorithms[leaf.id] ?? keyAlgorithm,
   }));
+}
+
+/**
+ * Guard: whether `commonName`, in the place of this leaf's, would give the rights of an etcd user to JSON requests without a
+ * login. That is a known fault of etcd (`gateway-identity`).
+ */
+export function lendsRights(
+  { profile, observed }: Pick<PlanInput, 'profile' | 'observed'>,
+  leaf: LeafSpec,
+  { commonName = '' }: { commonName?: string | undefined },
+): boolean {
+  if (leaf.role !== 'server' || commonName === leaf.commonName) return false;
+  if (Object.hasOwn(observed?.users?.users ?? {}, commonName)) return true;
+  const futureUsers = hasLimitedClients(profile) ? listLeafSpecs(profile).filter(({ role }) => role === 'client') : [];
+  return futureUsers.some((client) => client.commonName === commonName);
 }
 
 /**
@@ -137,9 +161,10 @@ export function findLeafProblems(
   const addresses = compareNames(spec.ipAddresses, info.ipAddresses, normalizeIp);
   const commonName = spec.anonymous ? undefined : spec.commonName;
   const extraNames = toleratedAdditions === true ? [] : [...addresses.extra, ...names.extra];
-  // etcd identifies clients by their common name, and ignores that of servers and peers. So an external CA may change
-  // the latter.
-  const hasRightName = info.commonName === commonName || (toleratedAdditions !== false && spec.role !== 'client');
+  // etcd identifies clients by their common name. An external CA may change a peer's, and a server's matters only if
+  // an etcd user has it (`lendsRights`).
+  const mayDiffer = spec.role === 'server' || (spec.role === 'peer' && toleratedAdditions !== false);
+  const hasRightName = info.commonName === commonName || mayDiffer;
   const missingUsages = neededUsages.filter((usage) => !actualUsages.includes(usage));
   const extraUsages = toleratedAdditions === false ? actualUsages.filter((usage) => !neededUsages.includes(usage)) : [];
   const hasRightKey = info.publicKeyAlgorithm === spec.keyAlgorithm;

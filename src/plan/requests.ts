@@ -11,6 +11,7 @@ import type { Profile } from '../profile/schema.ts';
 import type { Layout } from '../runtimes/layout.ts';
 import type { RequestRecord } from './controller-state.ts';
 import type { PlanInput } from './input.ts';
+import { lendsRights } from './leaves.ts';
 import type { Content } from './types.ts';
 import { tryInspect } from './view.ts';
 
@@ -46,15 +47,15 @@ export const joinPendingKeyPath = (folder: string, { id }: Pick<LeafSpec, 'id'>)
  * @returns undefined if there is none, if the wanted certificate has changed, or if its key is missing or another one
  */
 export function findOpenRequest(
-  { state }: Pick<PlanInput, 'state'>,
+  input: PlanInput,
   leaf: LeafSpec,
   pending: FileFact | 'here' | undefined,
 ): RequestRecord | undefined {
+  const { state } = input;
   // A rotation with `--stolen` drops all earlier requests as it begins, because the thief may have their keys.
   if (state.beginsPhase && state.rotation?.stolen) return undefined;
   const record = state.requests?.[leaf.id];
-  if (record === undefined || pending === undefined || serializeRequest(record.spec) !== serializeRequest(leaf))
-    return undefined;
+  if (record === undefined || pending === undefined || !isRequestFor(input, record, leaf)) return undefined;
   if (pending === 'here') return record.lost ? undefined : record;
   // The public key identifies the key. The file's checksum is the fallback if the host could not derive it.
   const isSameKey =
@@ -62,7 +63,10 @@ export function findOpenRequest(
   return isSameKey && pending.sha256 !== undefined ? record : undefined;
 }
 
-/** A text by which two requests are compared. It omits the validity, which is not part of a request. */
+const isRequestFor = (input: PlanInput, { spec }: RequestRecord, leaf: LeafSpec): boolean =>
+  serializeRequest(spec) === serializeRequest(leaf) && !lendsRights(input, leaf, spec);
+
+/** A text by which two requests are compared. It omits the validity, which is not part of a request, and a server's name. */
 const serializeRequest = ({
   role,
   anchor,
@@ -73,7 +77,16 @@ const serializeRequest = ({
   ipAddresses,
   keyAlgorithm,
 }: LeafSpec): string =>
-  JSON.stringify([role, anchor, commonName, organization ?? '', anonymous, dnsNames, ipAddresses, keyAlgorithm]);
+  JSON.stringify([
+    role,
+    anchor,
+    role !== 'server' && commonName,
+    organization ?? '',
+    anonymous,
+    dnsNames,
+    ipAddresses,
+    keyAlgorithm,
+  ]);
 
 /**
  * The reason to replace a certificate that is still valid: a request with another key is open for it. This holds even
@@ -81,10 +94,7 @@ const serializeRequest = ({
  */
 export function findNewerRequest(input: PlanInput, leaf: LeafSpec, found: CertificateInfo): string[] {
   const record = canNeedRequests(input.profile) ? input.state.requests?.[leaf.id] : undefined;
-  const isOpen =
-    record !== undefined &&
-    record.publicKey !== found.publicKey &&
-    serializeRequest(record.spec) === serializeRequest(leaf);
+  const isOpen = record !== undefined && record.publicKey !== found.publicKey && isRequestFor(input, record, leaf);
   return isOpen ? [t`a new one has been requested`] : [];
 }
 

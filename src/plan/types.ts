@@ -272,6 +272,8 @@ export interface FileChange extends Ownership {
   before?: string;
   /** Why mode, owner or certificate are wrong ("10.0.11.9 is not in it", "expires in 12 days"). */
   reason?: string;
+  /** The member goes on with the old content until it restarts. */
+  needsRestart?: true;
 }
 
 /**

@@ -58,7 +58,7 @@ describe('findKnownFaults', () => {
 });
 
 describe('rateRelease', () => {
-  it.each(['3.5.37', '3.6.18', '3.7.1', '3.7.5', '3.8.0'])('finds nothing against %s', (version) => {
+  it.each(['3.5.37', '3.6.18', '3.7.4', '3.7.5', '3.8.0'])('finds nothing against %s', (version) => {
     expect(rateRelease(version)).toEqual({ version, faults: [], isRecommended: true });
   });
 

@@ -25,9 +25,9 @@ const plan = (world: World) => planCluster(world.input);
 describe('kubeadm’s certificates', () => {
   const specs = listLeafSpecs(profileOf(KUBEADM)).filter(({ host }) => host === 'pi1');
 
-  // As kubeadm's certlist.go has them; the profile's own names come on top.
+  // As kubeadm's certlist.go has them; the profile's own names come on top. A server's common name is no client's.
   it.each([
-    ['pi1/server', 'pi1', ['pi1', 'localhost', 'etcd.az1.home'], ['10.0.11.1', '127.0.0.1', '::1']],
+    ['pi1/server', 'localhost', ['pi1', 'localhost', 'etcd.az1.home'], ['10.0.11.1', '127.0.0.1', '::1']],
     ['pi1/peer', 'pi1', ['pi1', 'localhost', 'etcd.az1.home'], ['10.0.11.1', '127.0.0.1', '::1']],
     ['pi1/client', 'kube-etcd-healthcheck-client', [], []],
     ['pi1/apiserver', 'kube-apiserver-etcd-client', [], []],

@@ -93,7 +93,6 @@ describe('the check of a certificate', () => {
     ['names a host too many', { dnsNames: [...spec.dnsNames, 'old.home'] }, ['it is also valid for old.home']],
     ['spells a name in capitals', { dnsNames: spec.dnsNames.map((name) => name.toUpperCase()) }, []],
     ['spells an address in another way', { ipAddresses: ['10.0.11.1', '127.0.0.1', '0:0:0:0:0:0:0:1'] }, []],
-    ['has another common name', { commonName: 'x' }, ['its common name is x instead of pi1']],
     ['may not dial itself', { extendedKeyUsage: ['serverAuth'] }, ['it cannot be used for clientAuth']],
     [
       'has no usages at all',
@@ -113,6 +112,15 @@ describe('the check of a certificate', () => {
     ['has lived two thirds', { notBefore: NOW - 70 * DAY, notAfter: NOW + 30 * DAY }, []],
   ])('finds the reasons to reissue one that %s', (_, changes, expected) => {
     expect(findLeafProblems(spec, { ...info, ...changes }, NOW, ca)).toEqual(expected);
+  });
+
+  it.each([
+    ['pi1/server', 0],
+    ['pi1/peer', 1],
+    ['pi1/client', 1],
+  ])('finds in another common name of %s %i reasons', (id, count) => {
+    const leaf = specOf(id);
+    expect(findLeafProblems(leaf, { ...inspect(fakeLeaf(leaf, ca)), commonName: 'x' }, NOW, ca)).toHaveLength(count);
   });
 
   it('refuses a client certificate that a server could use', () => {
@@ -210,8 +218,8 @@ describe('a certificate that an intermediate signed', () => {
 describe('common names', () => {
   const vault = { source: 'vault', vault: { address: 'https://v', roles: { server: 'e', peer: 'e', client: 'e' } } };
   it('are member names, or DNS names where a Vault role signs, which allows only host names', () => {
-    expect(specOf('pi1/server').commonName).toBe('pi1');
-    expect(specOf('pi1/server', { ca: vault }).commonName).toBe('etcd.az1.home');
+    expect(specOf('pi1/client').commonName).toBe('pi1');
+    expect(specOf('pi1/peer', { ca: vault }).commonName).toBe('etcd.az1.home');
     expect(specOf('pi1/client', { ca: vault }).commonName).toBe('etcd.az1.home');
     expect(specOf('client/root', { ca: vault }).commonName).toBe('root');
     expect(specOf('pi1/peer', { ca: vault, hosts: [{ name: 'pi1', address: '10.0.0.1' }] }).commonName).toBe('pi1');

@@ -28,7 +28,7 @@ describe('a new cluster with an external CA', () => {
     expect(lines).toContain(
       'pi1: create CSRs for server, peer and client; their keys are held in /etc/etcd/ssl.pending',
     );
-    expect(lines).toMatch(/server certificate pi1, ecdsa-p256, 1825 days\n {2}valid for 10\.0\.11\.1 /);
+    expect(lines).toMatch(/server certificate localhost, ecdsa-p256, 1825 days\n {2}valid for 10\.0\.11\.1 /);
   });
 
   it('keeps new keys beside kubeadm’s folder until their certificates are signed', () => {

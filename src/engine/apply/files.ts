@@ -107,7 +107,7 @@ export async function putFiles(context: ApplyContext, action: FilesAction): Prom
   // prevent. A file that changes for no reason of its own has the same CAs as before, and is only rewritten with its
   // versioned folder.
   const replacesTrust = writtenFiles.some(
-    ({ content, change, reason }) => isTrust(content) && change === 'replace' && reason,
+    ({ content, change, reason, needsRestart }) => needsRestart || (isTrust(content) && change === 'replace' && reason),
   );
   if (replacesTrust) await context.state.saveUnreadTrust(action.host, true);
   // The member is stopped as late as possible, when everything is signed and ready to be sent.

@@ -143,6 +143,9 @@ function evaluateCandidate(
     .filter(({ code }) => leafProblems.length === 0 || !REPORTED_BY_PLAN.includes(code))
     .map(({ message }) => message.replace(/\.$/, ''));
   const problems = [...new Set([...leafProblems, ...chainProblems])];
+  // A CA may put the host's name in the place of the requested one.
+  if (spec.role === 'server' && info.commonName !== spec.commonName && info.commonName === spec.host)
+    problems.push(t`it has the name of the host’s client certificate, whose rights etcd would give to JSON requests`);
   if (!verified.ok && isIssuerMissing(certificate, roots, intermediates, now))
     problems.push(t`if that is an intermediate CA below the cluster’s CA, add its certificate to the returned files`);
   if (problems.length > 0 || !verified.ok) return { ...emptyResult, problems };

@@ -84,6 +84,7 @@ const keyPem = exportPrivateKey(own.key);
 const recorded = readRows(new URL('../../pki/pkcs12-files.txt', import.meta.url), 3);
 const [locked, open] = [recorded[0], recorded.at(-1)].map((row) => Buffer.from(row?.[2] ?? '', 'base64'));
 const { 'pi2/server': settled, ...others } = requests;
+const first = requests['pi1/server'] as MatchInput['requests'][string];
 
 type Files = Record<string, string | Buffer>;
 const CASES: Readonly<Record<string, [files: Files, changes?: Partial<MatchInput>]>> = {
@@ -122,6 +123,10 @@ const CASES: Readonly<Record<string, [files: Files, changes?: Partial<MatchInput
   'two days less': [{ x: await sign('pi1/server', { notAfter: NOW + 363 * DAY }) }],
   'a single day': [{ x: await sign('pi1/server', { notBefore: NOW, notAfter: NOW + DAY }) }],
   'a name more': [{ x: await sign('pi1/server', { names: ['pi1.home', 'localhost', 'pi1.corp'] }) }],
+  'the host’s name for a server': [
+    { x: leaf },
+    { requests: { 'pi1/server': { ...first, spec: { ...first.spec, commonName: 'localhost' } } } },
+  ],
   'another name for a client': [{ x: await sign('client/root', { name: 'admin' }) }],
   'an expired certificate': [{ x: leaf }, { now: NOW + 400 * DAY }],
   'no CA that is known': [{ x: leaf }, { anchors: {} }],
