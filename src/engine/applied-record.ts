@@ -26,9 +26,9 @@ import {
   TOKEN_FILES,
 } from '../plan/applied/record.ts';
 import { listReplacedValues } from '../plan/applied/replaced-values.ts';
-import { listIssuedToMembers } from '../plan/departures/certificates.ts';
 import { type PreflightFinding, warn } from '../plan/finding.ts';
 import type { RunContext } from '../plan/interaction.ts';
+import { listIssuedToMembers } from '../plan/issued.ts';
 import { identifyAuthority } from '../plan/revocation.ts';
 import type { Plan } from '../plan/types.ts';
 import { inspectChain } from '../plan/view.ts';
@@ -119,7 +119,7 @@ export async function recordApplied(
     authorities: inspectChain({ inspect }, controllerState.ca.client?.certificatePem ?? '').map(identifyAuthority),
     rotation: controllerState.rotation?.phase,
     clients: clients.filter(({ notAfter }) => notAfter > now()).slice(-MAX_CLIENTS),
-    members: uniqBy(ofMembers, ({ serial }) => serial).slice(-MAX_MEMBER_CERTIFICATES),
+    members: uniqBy(ofMembers, ({ member, serial }) => `${member} ${serial}`).slice(-MAX_MEMBER_CERTIFICATES),
     disks: resolved.disks,
     replaced,
   };

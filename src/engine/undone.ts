@@ -2,6 +2,7 @@
 
 import { uniq } from 'es-toolkit/array/uniq';
 import { isRenewal, isRepair } from '../plan/allowed.ts';
+import { REVOCATION_SPARED } from '../plan/departures/findings.ts';
 import type { PreflightFinding } from '../plan/finding.ts';
 import { HOST_SKIPPED } from '../plan/skipped-hosts.ts';
 import type { Plan } from '../plan/types.ts';
@@ -34,6 +35,8 @@ export function listUndone(
   const isMissedClient = ({ id, hosts }: PreflightFinding) =>
     id === 'client-outdated' && !hosts.every((host) => host === name || host === address);
   const isAskedFor = (finding: PreflightFinding) =>
-    appliesWholeProfile(operation) || (isMissedClient(finding) && changesClientFiles(operation, plan));
+    appliesWholeProfile(operation) ||
+    (finding.id === REVOCATION_SPARED && operation.journal?.kind === 'revocation') ||
+    (isMissedClient(finding) && changesClientFiles(operation, plan));
   return findings.filter((each) => each.isUndone || each.id === HOST_SKIPPED || (each.isUnmet && isAskedFor(each)));
 }

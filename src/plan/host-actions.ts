@@ -187,6 +187,8 @@ function planWalParent({ name, hasStarted, layout, runtime, facts }: HostView): 
   });
 }
 
+export const isSettingsFile = ({ content: { kind } }: FileChange) => kind === 'text' || kind === 'revocations';
+
 export function buildFilesAction(
   { name, layout, runtime, facts }: HostView,
   {
@@ -203,7 +205,6 @@ export function buildFilesAction(
   // Every change has a reason, so without any the host's files are right.
   if (reasons.length === 0) return [];
   const writtenFiles = files.filter(({ change }) => change !== 'mode');
-  const isSettingsFile = ({ content: { kind } }: FileChange) => kind === 'text' || kind === 'revocations';
   const writesCertificates = !writtenFiles.every(isSettingsFile);
   const versionedFolder = writesCertificates ? layout.versionedFolder : undefined;
   // The paths whose SELinux labels have to be restored.

@@ -36,7 +36,13 @@ export interface PlanInput extends JobInput {
   /** Where this computer has put the files of clients. */
   clientPlaces?: readonly ClientPlace[];
   /** The client certificates that this computer has issued or copied. */
-  clientLog?: readonly { client: string; serial?: string; fingerprint: string; notAfter: number }[];
+  clientLog?: readonly {
+    client: string;
+    serial?: string;
+    fingerprint: string;
+    notAfter: number;
+    issuerKeyId?: string;
+  }[];
   /** What this computer has installed for client programs. `user` is the account that `handoff etcdctl` named. */
   installedClients?: readonly {
     kind: ClientKind;

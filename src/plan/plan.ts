@@ -37,6 +37,7 @@ import { preflight } from './preflight/index.ts';
 import { listUnwritable } from './preflight/machine.ts';
 import { checkQuota } from './quota.ts';
 import { planRaftSnapshot } from './raft-snapshot.ts';
+import { withReplacementsFirst } from './replacements.ts';
 import { canNeedRequests } from './requests.ts';
 import { getRevocations, listRevoked, noteRevocation } from './revocation.ts';
 import { planPhase } from './rotation-phases.ts';
@@ -126,7 +127,7 @@ function planSteps(
   const planHost = (view: HostView): Action[] => {
     if (requests?.isHeldBack(view.name)) return requests.actionsFor(view);
     if (isTrustUpdateOnly(cluster, view)) return planAdoptedTrust(cluster, view);
-    const actions = planHostActions(cluster, view, operation.prepareHost);
+    const actions = withReplacementsFirst(cluster, view, planHostActions(cluster, view, operation.prepareHost));
     return operation.arrangeHost?.(cluster, view, actions) ?? actions;
   };
   return [

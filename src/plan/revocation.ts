@@ -14,17 +14,16 @@ import { isManaged } from '../etcd/users.ts';
 import { parseCrl } from '../pki/crl.ts';
 import { readPem } from '../pki/pem.ts';
 import type { Anchor, CertificateInfo } from '../pki/types.ts';
-import { hasLimitedClients, listClientsByRights } from '../profile/client-access.ts';
+import { hasLimitedClients } from '../profile/client-access.ts';
 import type { Layout } from '../runtimes/layout.ts';
 import { planAction } from './action.ts';
 import type { RevokedCertificate } from './controller-state.ts';
-import { listRunningPrograms } from './departures/holders.ts';
 import { type Findings, warn } from './finding.ts';
 import { chainsTo } from './leaves.ts';
-import { hasExternalCa } from './requests.ts';
+import { findSpared, type Spared } from './revocation-guard.ts';
 import { isStart } from './rounds.ts';
 import type { Action, FileChange } from './types.ts';
-import { type ClusterView, getTrustedCas, type HostView, tryInspect } from './view.ts';
+import { type ClusterView, getTrustedCas, type HostView } from './view.ts';
 
 /** Holds the revoked certificates as JSON, so that snapshots carry them. */
 export const REVOKED_KEY = 'etcd-wizard/revoked';
@@ -57,8 +56,12 @@ export const listRevoked = memoizeRecent(1, (cluster: ClusterView): RevokedCerti
   return revoked;
 });
 
+/** Whether a certificate in use needs a successor. One that the guard spares for good stays as it is. */
 export const isRevoked = (cluster: ClusterView, { serial }: CertificateInfo): boolean =>
-  listRevoked(cluster).some((each) => each.serial === serial);
+  listRevoked(cluster).some((each) => each.serial === serial) &&
+  !getRevocations(cluster).spared.some(
+    ({ certificate, reason }) => certificate.serial === serial && (reason === 'client' || reason === 'no-key'),
+  );
 
 /** The serial numbers that a host's member refuses. etcd reads the list at every handshake, but the setting only when it starts. */
 export function listRefusedSerials({ revocations, dataDir }: Layout, { files, etcdProcesses }: HostFacts): string[] {
@@ -92,6 +95,8 @@ function readList(file: FileFact | undefined): ReturnType<typeof parseCrl> {
 export interface Revocations {
   /** The entries of every member's CRL. */
   revoked: RevokedCertificate[];
+  /** The revoked certificates that the guard keeps off it. */
+  spared: Spared[];
   /** The ports that check the CRL. If empty, the members have none. */
   ports: Anchor[];
   /** The ports on which one of these certificates would be accepted without the CRL. */
@@ -100,8 +105,19 @@ export interface Revocations {
 
 /** The certificates that need a CRL entry: certificates of a CA that members no longer trust are refused anyway. */
 export const getRevocations = memoizeRecent(1, (cluster: ClusterView): Revocations => {
-  const serialsInUse = listSerialsInUse(cluster);
-  const revoked = listRevoked(cluster).filter(({ serial }) => !serialsInUse.includes(serial));
+  const wouldAccept = createTrustCheck(cluster);
+  const accepted = listRevoked(cluster).filter((each) => PORTS.some((port) => wouldAccept(port, each)));
+  const listedSerials = cluster.hosts.flatMap(
+    ({ facts, layout }) => readList(facts.files[layout.revocations])?.serials ?? [],
+  );
+  const spared = findSpared(cluster, accepted, new Set(listedSerials));
+  const revoked = accepted.filter((each) => spared.every(({ certificate }) => certificate !== each));
+  const neededPorts = PORTS.filter((port) => revoked.some((each) => wouldAccept(port, each)));
+  return { revoked, spared, ports: choosePorts(cluster, neededPorts), neededPorts };
+});
+
+/** @returns whether a port would accept a certificate of these CAs without the CRL */
+export function createTrustCheck(cluster: ClusterView) {
   // A former CA may be an intermediate below a trusted one. Members then still accept that former CA's certificates.
   const intermediates = [...Object.values(cluster.cas).flat(), ...cluster.formerCas].filter(
     ({ issuer, subject }) => issuer !== subject,
@@ -112,15 +128,9 @@ export const getRevocations = memoizeRecent(1, (cluster: ClusterView): Revocatio
     return issuers.some((issuer) => trustedCas.some((ca) => chainsTo(issuer, ca, intermediates)));
   };
   const trustedByPort = { client: getTrustedCas(cluster, 'client'), peer: getTrustedCas(cluster, 'peer') };
-  const wouldAccept = (port: Anchor, { authorities }: RevokedCertificate) =>
+  return (port: Anchor, { authorities }: Pick<RevokedCertificate, 'authorities'>): boolean =>
     authorities.some((id) => isTrusted(id, trustedByPort[port]));
-  const neededPorts = PORTS.filter((port) => revoked.some((each) => wouldAccept(port, each)));
-  return {
-    revoked: revoked.filter((each) => neededPorts.some((port) => wouldAccept(port, each))),
-    ports: choosePorts(cluster, neededPorts),
-    neededPorts,
-  };
-});
+}
 
 const listPresentPorts = ({ hosts }: ClusterView): Anchor[] =>
   PORTS.filter((port) => hosts.some((view) => getListPath(view, port) !== undefined));
@@ -144,7 +154,7 @@ export const lacksListSetting = (cluster: ClusterView): boolean =>
 /** Whether the member refuses every revoked certificate once these actions are applied. */
 export function isListInEffect(cluster: ClusterView, view: HostView, actions: readonly Action[]): boolean {
   const ownActions = actions.filter(({ host }) => host === view.name);
-  const { neededPorts } = getRevocations(cluster);
+  const { neededPorts, spared } = getRevocations(cluster);
   const files = ownActions.flatMap((action) => (action.kind === 'files' ? action.files : []));
   const path = view.layout.revocations;
   const getsSetting = (port: Anchor) =>
@@ -152,51 +162,7 @@ export function isListInEffect(cluster: ClusterView, view: HostView, actions: re
     files.some(({ content }) => content.kind === 'text' && new RegExp(`${port}.crl.file`, 'i').test(content.text));
   const hasSettings = neededPorts.every((port) => getListPath(view, port) === path || getsSetting(port));
   const hasList = files.some((file) => file.path === path) || planRevocationList(cluster, view).length === 0;
-  const serialsInUse = listSerialsInUse(cluster);
-  const awaitsSuccessor = listRevoked(cluster).some(({ serial, hasLeft }) => hasLeft && serialsInUse.includes(serial));
-  return hasSettings && hasList && !awaitsSuccessor;
-}
-
-/** The serial number of a client's certificate, while an external CA has not signed its successor. */
-function findUnreplacedSerial({ input }: ClusterView, client: string | undefined): string | undefined {
-  const { clients, requests } = input.state;
-  const isSuccessorSigned = requests?.[`client/${client}`]?.certificatePem !== undefined;
-  if (client === undefined || !hasExternalCa(input) || isSuccessorSigned) return undefined;
-  return tryInspect(input, clients[client] ?? '')?.serial;
-}
-
-/** The client as which this computer reaches the members. */
-const findOwnClient = ({ input: { profile, state } }: ClusterView): string | undefined =>
-  listClientsByRights(profile).find(({ commonName }) => state.clients[commonName] !== undefined)?.commonName;
-
-/**
- * The certificates that stay off the CRL until they are replaced: this computer's own, or no client would be left that
- * could install its successor, and those that a connected program shared with a host that has left.
- */
-function listSerialsInUse(cluster: ClusterView): string[] {
-  const sharedSerials = listRunningPrograms(cluster.input.profile)
-    .flatMap(({ client }) => findUnreplacedSerial(cluster, client) ?? [])
-    .filter((serial) => listRevoked(cluster).some((each) => each.serial === serial && each.hasLeft));
-  return [
-    findUnreplacedSerial(cluster, findOwnClient(cluster)) ?? [],
-    sharedSerials,
-    listSerialsOnMissedHosts(cluster),
-  ].flat();
-}
-
-/** The shared certificates that a program's host still has. One that is on a CRL already stays there. */
-function listSerialsOnMissedHosts(cluster: ClusterView): string[] {
-  const { installedClients = [], outdatedClientHosts = [] } = cluster.input;
-  const copies = installedClients.filter(({ host, isGone }) => !isGone && outdatedClientHosts.includes(host));
-  const isListed = (serial: string) =>
-    cluster.hosts.some(({ facts, layout }) => readList(facts.files[layout.revocations])?.serials.includes(serial));
-  return listRevoked(cluster)
-    .filter(
-      ({ hasLeft, fingerprint }) =>
-        hasLeft && fingerprint && copies.some((each) => each.certificate?.fingerprint === fingerprint),
-    )
-    .map(({ serial }) => serial)
-    .filter((serial) => !isListed(serial));
+  return hasSettings && hasList && spared.every(({ reason }) => reason !== 'successor');
 }
 
 /**
@@ -248,9 +214,9 @@ export function noteRevocation(cluster: ClusterView, actions: readonly Action[])
   const hosts = actions.flatMap((action) =>
     action.kind === 'files' && action.files.some(addsRevocations) && isRestarted(action.host) ? action.host : [],
   );
-  const serialInUse = findUnreplacedSerial(cluster, findOwnClient(cluster));
-  const isOwnCertificateRevoked =
-    cluster.input.state.resolved?.revoked?.some(({ serial }) => serial === serialInUse) === true;
+  const waiting = getRevocations(cluster).spared.filter(
+    ({ reason, certificate }) => reason === 'successor' && !certificate.hasLeft,
+  );
   const clients = uniq(getRevocations(cluster).revoked.flatMap(({ client, hasLeft }) => (!hasLeft && client) || []));
   return [
     hosts.length > 0 &&
@@ -259,9 +225,10 @@ export function noteRevocation(cluster: ClusterView, actions: readonly Action[])
         why: t`Members are restarted one at a time, because only a restart closes open connections.`,
         isLoss: true,
       }),
-    isOwnCertificateRevoked &&
+    waiting.length > 0 &&
+      cluster.input.externalCa?.signs === 'requests' &&
       warn('revocation-waits', [], {
-        what: t`One revoked certificate is still accepted: the one this computer uses to reach the members.`,
+        what: t`A revoked certificate is still accepted, because it is in use by ${formatList(uniq(waiting.map(({ party }) => party)))}.`,
         why: t`The external CA must sign a new one first. The old one is rejected once the new one is installed.`,
         remedy: [t`To list what needs signing:`, `etcd-wizard certs requests ${cluster.profileArg}`],
       }),

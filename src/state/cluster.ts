@@ -90,8 +90,8 @@ export class ClusterState {
       ]);
     const { certificates = [] } = this.revocation ?? {};
     const recorded = record.resolved?.revoked ?? [];
-    const added = certificates.filter(({ serial }) => recorded.every((each) => each.serial !== serial));
-    const revoked = [...recorded, ...added];
+    const others = recorded.filter(({ serial }) => certificates.every((each) => each.serial !== serial));
+    const revoked = [...others, ...certificates];
     return {
       ...record,
       ...(revoked.length > 0 && { resolved: { ...record.resolved, revoked } }),

@@ -29,7 +29,7 @@ it.each([false, true])('is refused by every member, restarted one by one (cut of
     expect(readHost(world, name)).toEqual({ serials: [first, second], client: true, peer: true });
 });
 
-it('gives a host another pair where its own is revoked, together with the list', () => {
+it('gives a host another pair where its own is revoked, before the list', () => {
   const world = healthyWorld();
   const { state } = world.input;
   const own = serialOf(state.issued['pi2/client']?.certificatePem);
@@ -42,7 +42,8 @@ it('gives a host another pair where its own is revoked, together with the list',
   expect(planCluster(world.input).findings.find(({ id }) => id === 'certificates-revoked')?.what).toMatch(
     / reject the revoked certificates\.$/,
   );
-  expect(complete(world)).toEqual(['pi2', 'pi3', 'pi1'].flatMap((name) => [`files:${name}`, `restart:${name}`]));
+  const turns = ['pi2', 'pi3', 'pi1'].flatMap((name) => [`files:${name}`, `restart:${name}`]);
+  expect(complete(world)).toEqual(['files:pi2:replacement', ...turns]);
   expect(serialOf(state.issued['pi2/client']?.certificatePem)).not.toBe(own);
 });
 

@@ -21,6 +21,7 @@ import type { OperationPlan } from '../../plan/operation.ts';
 import { planGuardRemoval } from '../../plan/package-guard.ts';
 import { listAdopted, noteKept, stopForAdopted } from '../../plan/preflight/adopted.ts';
 import { NO_MEMBER_LIST } from '../../plan/preflight/identity.ts';
+import { REPLACEMENT_ROUND } from '../../plan/replacements.ts';
 import { lacksListSetting, planRevocationList } from '../../plan/revocation.ts';
 import { getRound, isStart } from '../../plan/rounds.ts';
 import { findOutage } from '../../plan/safety/find-outage.ts';
@@ -101,9 +102,9 @@ function arrange(cluster: ServingCluster, change: MemberChange, actions: Action[
  * updates all of them together.
  */
 function keepRevocations(cluster: ClusterView, actions: readonly Action[]): Action[] {
-  const onController = actions.filter(({ host }) => host === 'controller');
-  if (lacksListSetting(cluster)) return onController;
-  return [...onController, ...cluster.hosts.flatMap((view) => planListUpdate(cluster, view))];
+  const newCertificates = actions.filter(({ host, round }) => host === 'controller' || round === REPLACEMENT_ROUND);
+  if (lacksListSetting(cluster)) return newCertificates;
+  return [...newCertificates, ...cluster.hosts.flatMap((view) => planListUpdate(cluster, view))];
 }
 
 function planListUpdate(cluster: ClusterView, view: HostView): Action[] {

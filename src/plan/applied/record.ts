@@ -49,7 +49,12 @@ const certificateFields = {
   // Epoch milliseconds, within the range of a Date.
   notAfter: z.int().min(0).max(8e15),
 };
-const memberCertificate = z.object({ member: memberName, ...certificateFields });
+const memberCertificate = z.object({
+  member: memberName,
+  /** The name under which it connects. Absent for a server or peer certificate. */
+  client: z.string().regex(CLIENT_NAME).optional(),
+  ...certificateFields,
+});
 export type MemberCertificate = z.output<typeof memberCertificate>;
 
 const recordSchema = z.object({

@@ -1,149 +1,131 @@
-/** Finds the certificates of the holders that leave. Pure. */
+/** Selects the issued certificates whose holder is not in the profile. Pure. */
 
 import { uniqBy } from 'es-toolkit/array/uniqBy';
-import type { HostFacts } from '../../base/facts.ts';
-import type { CertificateInfo } from '../../pki/types.ts';
-import { hasOwnAuthority } from '../../profile/authority.ts';
-import { getLayout } from '../../runtimes/index.ts';
-import type { FoundRecord, MemberCertificate } from '../applied/record.ts';
+import { OWN_CLIENT } from '../../profile/handoffs.ts';
+import type { Profile } from '../../profile/schema.ts';
+import { canSkipHosts, isRestore, skipsUnrelatedWork } from '../allowed.ts';
+import type { FoundRecord } from '../applied/record.ts';
 import { checkHostCertificates, isDue } from '../certificates.ts';
-import type { ControllerState, RevokedCertificate } from '../controller-state.ts';
-import type { PlanInput } from '../input.ts';
-import { chainsTo } from '../leaves.ts';
-import { identifyAuthority, listRevoked } from '../revocation.ts';
-import { type ClusterView, getTrustedCas, inspectChain, tryInspect } from '../view.ts';
-import type { Holders } from './holders.ts';
-
-const toMemberCertificate = (member: string, { serial, notAfter }: CertificateInfo) => ({ member, serial, notAfter });
-
-/** The certificates that this computer last wrote to each member's host. */
-export const listIssuedToMembers = (
-  input: Pick<PlanInput, 'inspect'>,
-  issued: ControllerState['issued'],
-): MemberCertificate[] =>
-  Object.entries(issued).flatMap(([id, { certificatePem }]) => {
-    const [member = '', role = ''] = id.split('/');
-    const isOfMember = ['server', 'peer', 'client', 'apiserver'].includes(role);
-    const certificate = isOfMember ? tryInspect(input, certificatePem) : undefined;
-    return certificate ? toMemberCertificate(member, certificate) : [];
-  });
-
-/** The certificates in the files of a member's host, if this cluster's CAs have signed them. */
-function readFromHost({ input, cas }: ClusterView, member: string, facts: HostFacts): MemberCertificate[] {
-  // Members that were set up by other means often share their certificates.
-  if (input.state.adopted?.[member]) return [];
-  const { certificates } = getLayout(input.profile, { name: member, init: facts.init });
-  const issuers = Object.values(cas).flat();
-  return Object.values(certificates).flatMap(({ cert }) => {
-    const [leaf, ...chain] = inspectChain(input, facts.files[cert]?.content ?? '');
-    return leaf && issuers.some((ca) => chainsTo(leaf, ca, chain)) ? toMemberCertificate(member, leaf) : [];
-  });
-}
-
-/**
- * All known certificates of present and former members. The record adds those that were renewed since, whose keys stay
- * on the host, and those from other computers.
- */
-export function listMemberCertificates(cluster: ClusterView, record: FoundRecord | undefined): MemberCertificate[] {
-  const { input, hosts } = cluster;
-  const { leavingHost, allowed } = input;
-  const certificates = [
-    ...(record?.isAgreed ? (record.members ?? []) : []),
-    ...listIssuedToMembers(input, input.state.issued),
-    ...hosts.flatMap(({ name, facts }) => readFromHost(cluster, name, facts)),
-    ...(leavingHost && allowed.leavingName ? readFromHost(cluster, allowed.leavingName, leavingHost.facts) : []),
-  ];
-  return uniqBy(certificates, ({ serial }) => serial);
-}
-
-interface ClientCertificate {
-  client: string;
-  serial: string;
-  fingerprint: string;
-  notAfter: number;
-}
-
-function listClientCertificates({ input }: ClusterView, record: FoundRecord | undefined): ClientCertificate[] {
-  const current = Object.entries(input.state.clients).flatMap(([client, pem]) => {
-    const certificate = tryInspect(input, pem);
-    return certificate ? { ...certificate, client } : [];
-  });
-  const logged = (input.clientLog ?? []).flatMap(({ serial, ...entry }) => (serial ? { ...entry, serial } : []));
-  return [...current, ...logged, ...(record?.isAgreed ? record.clients : [])];
-}
-
-/**
- * Guard: the serial numbers that no departure revokes, whatever a host's files or the record claim. They belong to a CA,
- * or to a member or client that stays.
- */
-function listProtectedSerials(cluster: ClusterView, holders: Holders, record: FoundRecord | undefined): string[] {
-  const { input, hosts } = cluster;
-  const { ca, requests = {}, clients } = input.state;
-  const pems = [
-    ...Object.values(ca).map(({ certificatePem, chainPem = '' }) => certificatePem + chainPem),
-    ...Object.values(requests).map(({ certificatePem = '' }) => certificatePem),
-  ];
-  // A successor on the same host goes on with the certificates there, unless it needs new ones anyway.
-  const inUse = hosts.flatMap((view) => {
-    const leaves = checkHostCertificates(cluster, view);
-    const getsNewOnes = holders.members.length > 0 && view.getsNewData && leaves.some(isDue);
-    return getsNewOnes ? [] : leaves.flatMap(({ existing }) => existing ?? []);
-  });
-  const ofMembers = listMemberCertificates(cluster, record).filter(({ member }) => !holders.members.includes(member));
-  // Without the CA's key, a client's certificate cannot be replaced. It may even be one that was borrowed from a member.
-  const canIssue = !hasOwnAuthority(input.profile) || ca.client?.hasKey !== false;
-  const names = input.profile.certificates.clients.map(({ commonName }) => commonName);
-  const untouched = names.filter((name) => !canIssue || !holders.exposedClients.includes(name));
-  const ofClients = listClientCertificates(cluster, record).filter(
-    ({ client }) => untouched.includes(client) && clients[client] !== undefined,
-  );
-  const certificates = [...pems.flatMap((pem) => inspectChain(input, pem)), ...inUse, ...ofMembers, ...ofClients];
-  return certificates.map(({ serial }) => serial);
-}
+import type { RevokedCertificate } from '../controller-state.ts';
+import type { IssuedCertificate } from '../issued.ts';
+import { listLeafSpecs } from '../leaves.ts';
+import { createTrustCheck, identifyAuthority, listRevoked } from '../revocation.ts';
+import { type ClusterView, getTrustedCas, type HostView } from '../view.ts';
+import { type Holders, listStayingMembers } from './holders.ts';
 
 export interface Departures {
   /** The new entries for the revocation list. */
   revoked: RevokedCertificate[];
-  /** The holders that keep a working certificate, because it is unknown or cannot be replaced. */
+  /** The holders that keep a working certificate, because it is unknown or the members have no list. */
   unrevoked: string[];
 }
 
-export function findDepartures(cluster: ClusterView, holders: Holders, record: FoundRecord | undefined): Departures {
-  const { input, anchors, hosts } = cluster;
-  const leavingClients = [...holders.clients, ...holders.exposedClients];
-  const ofMembers = listMemberCertificates(cluster, record).filter(({ member }) => holders.members.includes(member));
+/** @param leftovers as {@link listLeftovers} */
+export function findDepartures(
+  cluster: ClusterView,
+  issued: readonly IssuedCertificate[],
+  holders: Holders,
+  leftovers: readonly IssuedCertificate[],
+): Departures {
+  const { input, hosts } = cluster;
   // The copy of a member's own client certificate that etcdctl has is logged under the member's name.
-  const ofClients = listClientCertificates(cluster, record).filter(({ client }) =>
-    [...leavingClients, ...holders.members].includes(client),
+  const clients = [...holders.clients, ...holders.exposedClients, ...holders.members];
+  const ofHolders = issued.filter(({ member, client = '' }) =>
+    member === undefined ? clients.includes(client) : holders.members.includes(member),
   );
-  const listAuthorities = (ports: typeof anchors) =>
-    ports.flatMap((port) => getTrustedCas(cluster, port).map(identifyAuthority));
-  const candidates = [
-    ...ofMembers.map(({ member, serial, notAfter }) => ({
-      notAfter,
-      entry: { serial, member, authorities: listAuthorities(anchors) },
-    })),
-    ...ofClients.map(({ client, serial, fingerprint, notAfter }) => ({
-      notAfter,
-      entry: { serial, client, fingerprint, authorities: listAuthorities(['client']) },
-    })),
-  ];
+  const { leavingName, joining = [] } = input.allowed;
+  const successors =
+    leavingName === undefined ? [] : hosts.filter(({ name }) => [leavingName, ...joining].includes(name));
+  const keptSerials = successors.flatMap((view) => listKeptSerials(cluster, view));
   const revokedSerials = listRevoked(cluster).map(({ serial }) => serial);
-  const working = uniqBy(candidates, ({ entry }) => entry.serial)
-    .filter(({ notAfter, entry }) => notAfter > input.now && !revokedSerials.includes(entry.serial))
-    .map(({ entry }): RevokedCertificate => ({ ...entry, at: input.now, hasLeft: true }));
-  // kubeadm writes the settings of a control plane's members, so they have no revocation list.
-  const isManagedByKubeadm = hosts.some(({ isControlPlane }) => isControlPlane);
-  const protectedSerials = listProtectedSerials(cluster, holders, record);
-  const revoked = isManagedByKubeadm ? [] : working.filter(({ serial }) => !protectedSerials.includes(serial));
-
-  const usedHere = Object.values(input.state.clients).map((pem) => tryInspect(input, pem)?.serial);
-  const spared = working.filter(
-    (each) => !revoked.includes(each) && (isManagedByKubeadm || usedHere.includes(each.serial)),
+  const wouldAccept = createTrustCheck(cluster);
+  const candidates = [...ofHolders, ...listJoinCopies(cluster, issued, holders), ...leftovers]
+    .filter(({ serial, notAfter }) => notAfter > input.now && ![...keptSerials, ...revokedSerials].includes(serial))
+    .map((each) => toEntry(cluster, each))
+    .filter((each) => wouldAccept('client', each) || wouldAccept('peer', each));
+  const revoked = uniqBy(candidates, ({ serial }) => serial);
+  const unknown = holders.members.filter(
+    (name) => issued.every(({ member }) => member !== name) && hosts.every((view) => view.name !== name),
   );
-  const isUnknown = (name: string) =>
-    ofMembers.every(({ member }) => member !== name) && hosts.every((view) => view.name !== name);
-  return { revoked, unrevoked: [...spared.map(nameHolder), ...holders.members.filter(isUnknown)] };
+  if (isManagedByKubeadm(cluster)) return { revoked: [], unrevoked: [...revoked.map(nameHolder), ...unknown] };
+  return { revoked, unrevoked: unknown };
+}
+
+/** kubeadm writes the settings of a control plane's members, so they have no revocation list. */
+const isManagedByKubeadm = ({ hosts }: ClusterView): boolean => hosts.some(({ isControlPlane }) => isControlPlane);
+
+function toEntry(cluster: ClusterView, { serial, member, client, fingerprint }: IssuedCertificate): RevokedCertificate {
+  const { input, anchors, formerCas } = cluster;
+  const ports = member === undefined ? (['client'] as const) : anchors;
+  const trustedCas = ports.flatMap((port) => getTrustedCas(cluster, port));
+  // A new CA may use the serial numbers of a former one again.
+  const { issuerKeyId } = input.clientLog?.find((each) => each.fingerprint === fingerprint) ?? {};
+  const formerIssuers = formerCas.filter(({ subjectKeyId }) => issuerKeyId && subjectKeyId === issuerKeyId);
+  const authorities = (formerIssuers.length > 0 ? formerIssuers : trustedCas).map(identifyAuthority);
+  const holder = member === undefined ? { client, fingerprint } : { member };
+  return { serial, ...holder, authorities, at: input.now, hasLeft: true };
+}
+
+/** A successor goes on with the certificates on its host, unless it needs new ones anyway. */
+function listKeptSerials(cluster: ClusterView, successor: HostView): string[] {
+  const leaves = checkHostCertificates(cluster, successor);
+  return successor.getsNewData && leaves.some(isDue) ? [] : leaves.flatMap(({ existing }) => existing?.serial ?? []);
+}
+
+/** Whether a member is replaced on its own disk, so that nothing leaves. */
+export function staysOnDisk(cluster: ClusterView, name: string, before: Profile, record: FoundRecord | undefined) {
+  const { address } = before.hosts.find((host) => host.name === name) ?? {};
+  const successor = cluster.hosts.find((view) => view.name === name && view.host.address === address);
+  // An interrupted run may have set up a reinstalled host already. Its revocations are then newer than the record.
+  const isResumed = listRevoked(cluster).some(
+    ({ member, at }) => member === name && record !== undefined && at > Date.parse(record.date),
+  );
+  return successor !== undefined && !isResumed && listKeptSerials(cluster, successor).length > 0;
+}
+
+/**
+ * `kubeadm join --control-plane` copies another host's API server certificate with its key. A control plane that leaves
+ * unseen may therefore have that of any other.
+ */
+function listJoinCopies(
+  { input }: ClusterView,
+  issued: readonly IssuedCertificate[],
+  { members }: Holders,
+): IssuedCertificate[] {
+  const isSeen = (name: string) => input.leavingHost !== undefined && name === input.allowed.leavingName;
+  if (input.profile.topology !== 'stacked' || members.every(isSeen)) return [];
+  return issued
+    .filter(({ member, client }) => member !== undefined && client === OWN_CLIENT.kubeadm)
+    .map(({ member: _, ...certificate }) => certificate);
+}
+
+/**
+ * The certificates of what has left without a revocation, as under an earlier release. Only a run that does all of a
+ * replay's work looks for them.
+ * @param profiles all versions of the profile that the run knows, the one in effect afterward first. A name in any of
+ *   them counts as staying, since it may be a pending edit or come from another computer
+ */
+export function listLeftovers(
+  cluster: ClusterView,
+  issued: readonly IssuedCertificate[],
+  profiles: readonly [Profile, ...Profile[]],
+): IssuedCertificate[] {
+  const { input, serves, state } = cluster;
+  if (skipsUnrelatedWork(input) || canSkipHosts(input) || isManagedByKubeadm(cluster)) return [];
+  // Only a quorum can confirm that a member has left.
+  if (!serves && !isRestore(input) && state !== 'new') return [];
+  // A restore also drops the members that only an interrupted run's record still has.
+  const members = (isRestore(input) ? [profiles[0]] : profiles).flatMap((each) => listStayingMembers(cluster, each));
+  const names = [...members, ...profiles.flatMap((each) => listLeafSpecs(each).map(({ commonName }) => commonName))];
+  // `adopt` may have borrowed a certificate of an existing CA, which is logged under the name of a client unknown here.
+  const isOwnClient = (name: string) => input.profile.ca.source !== 'existing' || name in input.state.clients;
+  const isOnStayingHost = (serial: string) =>
+    issued.some((each) => each.serial === serial && members.includes(each.member ?? ''));
+  return issued.filter(({ member, client = '', serial }) =>
+    member === undefined
+      ? !names.includes(client) && isOwnClient(client) && !isOnStayingHost(serial)
+      : !members.includes(member),
+  );
 }
 
 export const nameHolder = ({ member, client, serial }: RevokedCertificate): string => member ?? client ?? serial;

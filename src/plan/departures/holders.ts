@@ -21,12 +21,12 @@ export interface Transition {
   after: Profile;
 }
 
-const listClients = ({ certificates }: Profile): string[] => certificates.clients.map(({ commonName }) => commonName);
+export const listClients = ({ certificates }: Profile): string[] =>
+  certificates.clients.map(({ commonName }) => commonName);
 
-/** @param knownMembers every member that ever had a certificate */
-export function findLeavingHolders(cluster: ClusterView, transition: Transition, knownMembers: string[]): Holders {
+export function findLeavingHolders(cluster: ClusterView, transition: Transition): Holders {
   const stayingClients = listClients(transition.after);
-  const members = listLeavingMembers(cluster, transition, knownMembers);
+  const members = listLeavingMembers(cluster, transition);
   return {
     members,
     clients: listClients(transition.before).filter((name) => !stayingClients.includes(name)),
@@ -34,14 +34,16 @@ export function findLeavingHolders(cluster: ClusterView, transition: Transition,
   };
 }
 
-function listLeavingMembers({ input }: ClusterView, { before, after }: Transition, knownMembers: string[]): string[] {
-  // A restore founds a new cluster, so the present member list and an interrupted run's record say nothing about it.
-  const candidates = isRestore(input) ? knownMembers : before.hosts.map(({ name }) => name);
+/** The hosts of the profile, and the members that the cluster lists. A restore founds a new cluster, with its own list. */
+export const listStayingMembers = ({ input }: ClusterView, after: Profile): string[] =>
+  [...after.hosts, ...(isRestore(input) ? [] : (input.observed?.members ?? []))].map(({ name }) => name);
+
+function listLeavingMembers(cluster: ClusterView, { before, after }: Transition): string[] {
   // Without a member list these are only candidates, which `planWithDepartures` does not revoke.
-  const staying = input.observed && !isRestore(input) ? [...after.hosts, ...input.observed.members] : after.hosts;
-  const dropped = candidates.filter((candidate) => staying.every(({ name }) => name !== candidate));
+  const staying = listStayingMembers(cluster, after);
+  const dropped = before.hosts.map(({ name }) => name).filter((name) => !staying.includes(name));
   // A successor may take the name of the member that it replaces.
-  const { leavingName } = input.allowed;
+  const { leavingName } = cluster.input.allowed;
   return uniq([...dropped, ...(leavingName === undefined ? [] : [leavingName])]);
 }
 

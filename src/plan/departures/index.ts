@@ -1,30 +1,29 @@
 /**
- * Guard: whatever leaves the profile is revoked by the same plan. Every run is planned here.
+ * Whatever was issued and is not in the profile is revoked. Every run is planned here.
  *
  * This only adds the certificates to the state that is planned with, as `certs revoke` does. The plan then writes the
  * revocation list (`revocation.ts`), and issues a new certificate to each client that stays. Pure.
  */
 
-import { uniq } from 'es-toolkit/array/uniq';
-import { formatList } from '../../base/format.ts';
-import { t } from '../../base/language.ts';
-import { CLIENT_TITLES } from '../../profile/consumers.ts';
+import { compact } from 'es-toolkit/array/compact';
+import type { Profile } from '../../profile/schema.ts';
 import { canSkipHosts, isRestore, skipsUnrelatedWork } from '../allowed.ts';
 import type { History } from '../applied/history.ts';
 import { planWithHistory } from '../applied/index.ts';
 import { readSettings } from '../applied/outdated.ts';
 import type { MemberCertificate } from '../applied/record.ts';
-import { listPlaceUpdates } from '../client-places.ts';
 import type { RevokedCertificate } from '../controller-state.ts';
-import { type Findings, flattenFindings, isBlocked, type PreflightFinding, stop, warn } from '../finding.ts';
+import { flattenFindings, isBlocked } from '../finding.ts';
 import type { PlanInput } from '../input.ts';
+import { type IssuedCertificate, listIssued, pickMemberCertificates } from '../issued.ts';
 import type { OperationPlan } from '../operation.ts';
-import { isListInEffect, lacksListSetting, listRevoked } from '../revocation.ts';
+import { getRevocations, isListInEffect, lacksListSetting, listRevoked } from '../revocation.ts';
 import { findOutage } from '../safety/find-outage.ts';
 import type { FileChange, Plan } from '../types.ts';
 import { buildClusterView, type ClusterView } from '../view.ts';
-import { type Departures, findDepartures, listMemberCertificates, nameHolder } from './certificates.ts';
-import { findLeavingHolders, listRunningPrograms } from './holders.ts';
+import { type Departures, findDepartures, listLeftovers, staysOnDisk } from './certificates.ts';
+import { checkPrograms, describeDepartures, warnOfSpared, warnOfUnconfirmed } from './findings.ts';
+import { findLeavingHolders } from './holders.ts';
 
 declare module '../types.ts' {
   interface Plan {
@@ -46,19 +45,13 @@ export function planWithDepartures(
   if (history === undefined || nextRecord === undefined || isUninstall || isBlocked(firstPlan)) return firstPlan;
 
   const cluster = buildClusterView(input);
-  const { record, recordedSettings } = readSettings(cluster, history.wantedProfile);
-  const after = nextRecord.profile;
-  const before = recordedSettings ?? history.seenRecord?.profile ?? after;
-  const memberCertificates = listMemberCertificates(cluster, record);
-  const knownMembers = uniq(memberCertificates.map(({ member }) => member));
-  const holders = findLeavingHolders(cluster, { before, after }, knownMembers);
-  const hasDepartures = firstPlan.state !== 'new' && Object.values(holders).some((names) => names.length > 0);
-  if (!hasDepartures) return { ...firstPlan, memberCertificates, ...judgeRevocation(cluster, firstPlan, history) };
-
-  const departures = findDepartures(cluster, holders, record);
+  const issued = listIssued(input);
+  const memberCertificates = pickMemberCertificates(issued);
+  const departures = selectDepartures(cluster, issued, { history, after: nextRecord.profile, operation });
   const { revoked } = departures;
   // Guard: a member that may still vote is not revoked. The record keeps it, so that the next replay decides.
-  const unconfirmed = cluster.serves || isRestore(input) ? [] : revoked.filter(({ member }) => member !== undefined);
+  const isConfirmed = cluster.serves || isRestore(input) || cluster.state === 'new';
+  const unconfirmed = isConfirmed ? [] : revoked.filter(({ member }) => member !== undefined);
   if (unconfirmed.length > 0) {
     const findings = [...firstPlan.findings, warnOfUnconfirmed(cluster, unconfirmed)];
     return { ...firstPlan, nextRecord: undefined, findings };
@@ -71,8 +64,14 @@ export function planWithDepartures(
   // A preliminary plan is followed by another one. And a member stays until its successor has certificates.
   const postponed = revoked.filter(({ member }) => plan.isPreliminary || (plan.waiting && member !== undefined));
   const added = revoked.filter((each) => !postponed.includes(each));
-  const verdict = judgeRevocation(buildClusterView(revokingInput), plan, history, added);
-  const findings = describeDepartures(cluster, { ...departures, revoked: added }, verdict);
+  const revokingCluster = revoked.length > 0 ? buildClusterView(revokingInput) : cluster;
+  const verdict = judgeRevocation(revokingCluster, plan, history, added);
+  const spared = getRevocations(revokingCluster).spared.filter(({ reason }) => reason !== 'successor');
+  const effective = added.filter((each) => spared.every(({ certificate }) => certificate !== each));
+  const findings = [
+    describeDepartures(cluster, { ...departures, revoked: effective }, verdict),
+    spared.map((each) => warnOfSpared(cluster, each, added.includes(each.certificate))),
+  ];
   return {
     ...plan,
     ...verdict,
@@ -80,6 +79,26 @@ export function planWithDepartures(
     resolved: { ...plan.resolved, revoked: plan.resolved.revoked?.filter((each) => !postponed.includes(each)) },
     findings: flattenFindings([plan.findings, findings]),
   };
+}
+
+interface Scope {
+  history: History;
+  /** The settings that are in effect after the run. */
+  after: Profile;
+  operation: OperationPlan | undefined;
+}
+
+function selectDepartures(cluster: ClusterView, issued: readonly IssuedCertificate[], scope: Scope): Departures {
+  const { history, after, operation } = scope;
+  const { wantedProfile, savedProfile, profileByPath, bypassedProfile, seenRecord } = history;
+  const { record, recordedSettings } = readSettings(cluster, wantedProfile);
+  // Nothing leaves a new cluster.
+  const before = cluster.state === 'new' ? after : (recordedSettings ?? seenRecord?.profile ?? after);
+  const holders = findLeavingHolders(cluster, { before, after });
+  const members = holders.members.filter((name) => !staysOnDisk(cluster, name, before, record));
+  const others = [wantedProfile, savedProfile, profileByPath, bypassedProfile, record?.profile];
+  const leftovers = operation?.replace ? [] : listLeftovers(cluster, issued, [after, ...compact(others)]);
+  return findDepartures(cluster, issued, { ...holders, members }, leftovers);
 }
 
 function withRevoked(input: PlanInput, added: readonly RevokedCertificate[]): PlanInput {
@@ -117,79 +136,6 @@ function judgeRevocation(
   if (!views.every((view) => isListInEffect(cluster, view, plan.actions))) return { revocation: 'unfinished' };
   if (views.length === wantedProfile.hosts.length) return { revocation: 'complete' };
   return added.length > 0 ? { revocation: 'unfinished' } : {};
-}
-
-/** A program would fail for good if its client left, since no certificate could replace the revoked one. */
-function checkPrograms({ input: { profile }, profileArg }: ClusterView, revoked: RevokedCertificate[]): Findings {
-  const hasLeft = (client: string) =>
-    revoked.some((each) => each.client === client) &&
-    profile.certificates.clients.every(({ commonName }) => commonName !== client);
-  return listRunningPrograms(profile)
-    .filter(({ client }) => hasLeft(client))
-    .map(({ kind, client }) =>
-      stop('client-in-use', [], {
-        what: t`The client "${client}" cannot be removed, because ${CLIENT_TITLES[kind]} connects with it.`,
-        why: '',
-        remedy: [
-          t`Add it under certificates.clients again, or disconnect the program first:`,
-          `etcd-wizard handoff ${kind} ${profileArg} --disconnect`,
-        ],
-      }),
-    );
-}
-
-function warnOfUnconfirmed({ profileArg }: ClusterView, certificates: RevokedCertificate[]): PreflightFinding {
-  const names = formatList(uniq(certificates.map(nameHolder)));
-  return warn('revocation-unfinished', [], {
-    what: t`This run cannot finish revoking the certificates of ${names}.`,
-    why: t`Only a cluster with quorum can confirm that a member has left.`,
-    remedy: [t`To finish it:`, `etcd-wizard replay ${profileArg}`],
-    isUnmet: true,
-    isUndone: true,
-  });
-}
-
-function describeDepartures(
-  { input, profileArg }: ClusterView,
-  { revoked, unrevoked }: Departures,
-  { revocation }: Pick<Plan, 'revocation'>,
-): Findings {
-  const { profile, clientPlaces: places = [] } = input;
-  const names = formatList(uniq(revoked.map(nameHolder)));
-  const reissued = profile.certificates.clients
-    .map(({ commonName }) => commonName)
-    .filter((name) => revoked.some(({ client }) => client === name));
-  const updates = listPlaceUpdates({ profile, profileArg, places }, reissued);
-  return [
-    revoked.length > 0 &&
-      (revocation === 'unfinished'
-        ? warn('revocation-unfinished', [], {
-            what: t`This run cannot finish revoking the certificates of ${names}.`,
-            why: t`That needs every member, and in an older cluster a restart. A certificate that is still in use is replaced first.`,
-            remedy: [t`To finish it:`, `etcd-wizard replay ${profileArg}`],
-            isUnmet: true,
-            isUndone: true,
-          })
-        : warn('access-revoked', [], {
-            what: t`The certificates of ${names} are revoked.`,
-            why: '',
-            isLoss: true,
-          })),
-    updates.length > 0 &&
-      warn('copies-revoked', [], {
-        what: t`Exported files of ${formatList(reissued)} stop working, because a host that leaves has the same certificate.`,
-        why: '',
-        remedy: [t`To update them:`, ...updates],
-        isLoss: true,
-        isUnmet: true,
-      }),
-    unrevoked.length > 0 &&
-      warn('revocation-impossible', [], {
-        what: t`The certificates of ${formatList(uniq(unrevoked))} cannot be revoked.`,
-        why: t`They work until the CA is replaced.`,
-        isLoss: true,
-      }),
-  ];
 }
 
 /** Whether running members begin to refuse a client's certificate in a plan that also issues one. */

@@ -1,9 +1,14 @@
 /** Whatever leaves the profile is revoked by the same plan. The hosts and etcd are fakes; the lab has real ones. */
-import { expect, it } from 'vitest';
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
 import { inspectCertificate } from '../../../src/pki/certificate.ts';
 import { parseCrl } from '../../../src/pki/crl.ts';
-import { RECORD_FILE } from '../../../src/plan/applied/record.ts';
+import { type AppliedRecord, RECORD_FILE } from '../../../src/plan/applied/record.ts';
+import { readLastApplied, saveLastApplied } from '../../../src/state/last-applied.ts';
 import { ADDRESSES, FakeCluster, type Name, PORTS } from '../../support/fake-cluster.ts';
+import { installKubelet } from '../../support/fake-kubelet.ts';
+import { VERSION } from '../../support/fake-scripts.ts';
 import { MemoryUsers } from '../../support/memory-users.ts';
 import { variant } from '../../support/variants.ts';
 
@@ -11,6 +16,7 @@ const cluster = new FakeCluster('built');
 const LIST = '/etc/etcd/revoked.crl';
 const CONF = '/etc/etcd/etcd.conf';
 const K3S = '/etc/rancher/k3s/etcd/client.pem';
+const MEMBERS = ['pi1', 'pi2', 'pi3'] as const;
 const RESTART = '"kind":"restart"';
 
 const run = (line: string, code = 0, ...parts: string[]) =>
@@ -21,6 +27,11 @@ const readSerial = (name: Name, path: string) =>
 const listSerials = (name: Name) =>
   ['server', 'peer', 'client'].map((role) => readSerial(name, `/etc/etcd/ssl/${role}.pem`));
 const listRevoked = (name: Name) => parseCrl(cluster.hosts[name].files.get(LIST)?.bytes ?? Buffer.of())?.serials.sort();
+
+function expectOrder(output: string, ...ids: string[]): void {
+  const done = output.split('\n').filter((line) => line.includes('"type":"action"') && line.includes('"state":"done"'));
+  expect(done.map((line) => JSON.parse(line).id).filter((id) => ids.includes(id))).toEqual(ids);
+}
 
 /** @returns the serial number of the new client's certificate */
 async function addClient(fields = ''): Promise<string> {
@@ -57,19 +68,132 @@ it('revokes every certificate that a removed member has had, although its host i
   expect([listRevoked('pi1'), listRevoked('pi2')]).toEqual([serials, serials]);
 });
 
-it('revokes nothing that stays, whatever the record claims', async () => {
-  const { clients, ca } = await cluster.state.read();
-  const staying = [clients.root, ca.client?.certificatePem].map((pem = '') => inspectCertificate(pem).serial);
-  for (const name of ['pi1', 'pi2', 'pi3'] as const) {
+function editRecord(edit: (record: AppliedRecord) => Partial<AppliedRecord>): void {
+  for (const name of MEMBERS) {
     const file = cluster.hosts[name].files.get(RECORD_FILE) ?? expect.fail();
     const record = JSON.parse(file.text ?? '');
-    const members = [...staying, ...listSerials('pi1')].map((serial) => ({ member: 'pi3', serial, notAfter: 8e14 }));
-    cluster.hosts[name].files.set(RECORD_FILE, { ...file, text: JSON.stringify({ ...record, members }) });
+    cluster.hosts[name].files.set(RECORD_FILE, { ...file, text: JSON.stringify({ ...record, ...edit(record) }) });
   }
   cluster.refresh();
+}
+
+const claimForPi3 = (serials: readonly string[]) =>
+  editRecord(() => ({ members: serials.map((serial) => ({ member: 'pi3', serial, notAfter: 8e14 })) }));
+
+it('never lists the serial number of a CA or of another client, and says so', async () => {
+  const { clients, ca } = await cluster.state.read();
+  const spared = [clients.root, ca.client?.certificatePem].map((pem = '') => inspectCertificate(pem).serial);
+  claimForPi3(spared);
   const serials = listSerials('pi3').sort();
-  await run('member remove lab pi3');
+  await run('member remove lab pi3', 4, '"revocation-spared"', ...spared);
   expect(listRevoked('pi1')).toEqual(serials);
+  expect((await cluster.state.read()).clients.root).toBe(clients.root);
+  await run('replay lab', 4, '"revocation-spared"');
+  await run('certs revoke lab root', 4, '"revocation-spared"');
+  expect(listRevoked('pi1')).toEqual([...serials, spared[0]].sort());
+});
+
+it('gives a staying host new certificates before any member lists its old ones', async () => {
+  const serials = [...listSerials('pi1'), ...listSerials('pi3')].sort();
+  claimForPi3(serials);
+  const output = await run('member remove lab pi3');
+  expect(listRevoked('pi2')).toEqual(serials);
+  expect(listSerials('pi1').filter((serial) => serials.includes(serial))).toEqual([]);
+  expectOrder(output, 'files:pi1:replacement', 'files:pi2');
+  await expectNothingToDo();
+});
+
+describe('a client that an earlier release removed', () => {
+  async function forgetApp(): Promise<string> {
+    const serial = await addClient();
+    await cluster.configure();
+    const dropApp = ({ profile }: Pick<AppliedRecord, 'profile'>) => ({
+      profile: { ...profile, certificates: { ...profile.certificates, clients: [{ commonName: 'root' }] } },
+    });
+    editRecord(dropApp);
+    const seen = (await readLastApplied(cluster.state)) ?? expect.fail();
+    await saveLastApplied(cluster.state, { ...seen, ...dropApp(seen) });
+    return serial;
+  }
+
+  it('is revoked by the next replay, and not by a run that does only its own work', async () => {
+    const serial = await forgetApp();
+    await run('handoff program lab --client web');
+    await run('certs renew lab');
+    expect((await cluster.state.read()).resolved?.revoked).toBeUndefined();
+    await run('replay lab', 0, '"access-revoked"', RESTART);
+    expect(listRevoked('pi2')).toEqual([serial]);
+    await expectNothingToDo();
+  });
+
+  variant('is revoked by a computer that knows it only from the record', async () => {
+    const serial = await forgetApp();
+    await forgetIssuing();
+    await run('replay lab');
+    expect(listRevoked('pi2')).toEqual([serial]);
+  });
+});
+
+/** Makes it a computer that has not issued the certificate of `app`. */
+const forgetIssuing = () =>
+  Promise.all(['clients/app.pem', 'issued-clients.ndjson'].map((file) => rm(join(cluster.state.folder, file))));
+
+it('does not revoke a client that another computer has added', async () => {
+  const seen = (await readLastApplied(cluster.state)) ?? expect.fail();
+  await addClient();
+  await forgetIssuing();
+  await saveLastApplied(cluster.state, seen);
+  await cluster.configure();
+  await run('replay lab', 1, '"profile-outdated"');
+  await run('certs revoke lab root');
+  expect(listRevoked('pi2')).toHaveLength(1);
+  await run('profile pull lab');
+  await run('replay lab');
+  expect(listRevoked('pi2')).toHaveLength(1);
+});
+
+variant('does not revoke a client whose removal waits for a replay', async () => {
+  await addClient();
+  await cluster.configure();
+  await run('certs revoke lab root');
+  expect(listRevoked('pi2')).toHaveLength(1);
+});
+
+describe('a stacked host with a copy of the first host’s API server certificate', () => {
+  const API_SERVER = '/etc/kubernetes/pki/apiserver-etcd-client';
+
+  function prepareHosts(): void {
+    for (const name of MEMBERS) installKubelet(cluster.hosts[name].files);
+    cluster.refresh();
+  }
+
+  /** @returns the serial number of the certificate that `kubeadm join` has copied */
+  async function joinPi2(): Promise<string> {
+    await cluster.wipe();
+    await cluster.configure(`{ topology: stacked, etcd: { version: ${VERSION} } }`);
+    prepareHosts();
+    await run('replay lab');
+    for (const path of [`${API_SERVER}.crt`, `${API_SERVER}.key`])
+      cluster.hosts.pi2.files.set(path, cluster.hosts.pi1.files.get(path) ?? expect.fail(path));
+    cluster.refresh();
+    return readSerial('pi2', `${API_SERVER}.crt`);
+  }
+
+  it.each<[string, Name | undefined, Name]>([
+    ['member replace lab pi1', 'pi1', 'pi2'],
+    ['member replace lab pi2', 'pi2', 'pi1'],
+    ['certs revoke lab kube-apiserver-etcd-client', undefined, 'pi2'],
+  ])('loses it first with %s', async (line, lost, staying) => {
+    const serial = await joinPi2();
+    if (lost) await cluster.lose(lost);
+    prepareHosts();
+    const output = await run(line);
+    const lists = MEMBERS.map((name) => [...cluster.hosts[name].files].find(([path]) => path.endsWith('.crl')));
+    for (const list of lists) expect(parseCrl(list?.[1].bytes ?? Buffer.of())?.serials).toContain(serial);
+    expect(readSerial(staying, `${API_SERVER}.crt`)).not.toBe(serial);
+    expectOrder(output, `files:${staying}:replacement`, 'files:pi3');
+    await expectNothingToDo();
+  });
 });
 
 variant('revokes a replaced member only if its successor has other certificates', async () => {

@@ -7,25 +7,28 @@
  */
 
 import { isAbsolute, join, resolve } from 'node:path';
+import { partition } from 'es-toolkit/array/partition';
 import { uniq } from 'es-toolkit/array/uniq';
 import { uniqBy } from 'es-toolkit/array/uniqBy';
 import { WizardError } from '../../../base/errors.ts';
+import type { HostFacts } from '../../../base/facts.ts';
 import { formatCount, formatList } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
 import { MAX_BYTES } from '../../../base/limits.ts';
 import { quote } from '../../../base/quote.ts';
-import { readFileOrPipe, readUtf8 } from '../../../base/regular-file.ts';
+import { readFileOrPipe } from '../../../base/regular-file.ts';
 import { formatOwnCommand, formatRetry } from '../../../base/suggested-command.ts';
-import { readRecord } from '../../../engine/applied-record.ts';
 import type { Operation } from '../../../engine/options.ts';
+import { inspectCluster } from '../../../engine/scope.ts';
 import type { CommandIo } from '../../../frontends/io.ts';
-import type { Transport } from '../../../hosts/transport.ts';
 import { inspectCertificate, inspectCertificates } from '../../../pki/certificate.ts';
 import { toPem } from '../../../pki/pem.ts';
 import { readPkiFile } from '../../../pki/pki-file.ts';
 import type { CertificateInfo } from '../../../pki/types.ts';
 import { listClientUpdates } from '../../../plan/client-places.ts';
 import type { ControllerState, RevokedCertificate } from '../../../plan/controller-state.ts';
+import { REVOCATION_SPARED } from '../../../plan/departures/findings.ts';
+import { type IssuedCertificate, listIssued } from '../../../plan/issued.ts';
 import { identifyAuthority } from '../../../plan/revocation.ts';
 import { readProfile } from '../../../profile/read.ts';
 import { writeProfile } from '../../../profile/rewrite.ts';
@@ -67,7 +70,15 @@ export async function buildRequest(
   });
   assertRevocable(loaded, savedState, givenCertificates);
   const logEntries = clientLog.filter((each) => each.client === client);
-  const revocable = [...givenCertificates, ...(await findCertificates(client, savedState, logEntries))];
+  const inFiles = [...givenCertificates, ...(await readExported(client, logEntries))];
+  const listRevocable = (facts: HostFacts[]): CertificateId[] => {
+    const sources = { profile: loaded.profile, state: savedState, clientLog, facts, allowed: {} };
+    const issued = listIssued({ ...sources, inspect: inspectCertificates });
+    const [onHosts, others] = partition(issued, ({ member }) => member !== undefined);
+    const ofClient = [...others, ...onHosts].filter((each) => each.client === client);
+    return uniqBy([...inFiles, ...ofClient], ({ serial }) => serial);
+  };
+  const revocable = listRevocable([]);
   const { revoked: alreadyRevoked = [] } = savedState.resolved ?? {};
   const isUnknownClient =
     revocable.length + logEntries.length === 0 && alreadyRevoked.every((each) => each.client !== client);
@@ -82,18 +93,18 @@ export async function buildRequest(
   const exposedFingerprints = [...givenCertificates, ...logEntries.filter(({ copies }) => copies.length > 0)].map(
     (each) => each.fingerprint,
   );
-  const toRevoke = uniqBy(revocable, ({ serial }) => serial)
-    .filter(({ serial }) => alreadyRevoked.every((each) => each.serial !== serial))
-    .filter(({ fingerprint }) => !isResumed || exposedFingerprints.includes(fingerprint));
   const trustedCas = savedState.ca.client ? inspectCertificates(savedState.ca.client.certificatePem) : [];
   const at = Date.now();
-  const newCrlEntries = toRevoke.map(({ serial, fingerprint }) => ({
-    serial,
-    fingerprint,
-    client,
-    at,
-    authorities: trustedCas.map(identifyAuthority),
-  }));
+  const authorities = trustedCas.map(identifyAuthority);
+  const toEntries = (certificates: readonly CertificateId[]): RevokedCertificate[] =>
+    certificates
+      // An entry under another name may be one that the plan has spared for this client's sake.
+      .filter(({ serial }) =>
+        alreadyRevoked.every((each) => each.serial !== serial || (each.member ?? each.client ?? client) !== client),
+      )
+      .filter(({ fingerprint = '' }) => !isResumed || exposedFingerprints.includes(fingerprint))
+      .map(({ serial, fingerprint }) => ({ serial, fingerprint, client, at, authorities }));
+  const toRevoke = toEntries(revocable);
   const currentFiles = await state.clients.read(client);
   const revokesCurrent =
     currentFiles && toRevoke.some(({ serial }) => serial === inspectCertificate(currentFiles.certPem).serial);
@@ -106,21 +117,21 @@ export async function buildRequest(
     command,
     allowed: {},
     journal: { kind: 'revocation', decided: { client } },
-    headline: () => t`The revocation for ${client} is in effect.`,
+    headline: ({ findings }) =>
+      findings.some(({ id }) => id === REVOCATION_SPARED)
+        ? t`Not every certificate could be revoked.`
+        : t`The revocation for ${client} is in effect.`,
     // Runs before the hosts are connected. The run shares the array, so it also gets what `settle` adds.
     async open(runState) {
-      runState.revocation = { certificates: newCrlEntries };
+      runState.revocation = { certificates: toRevoke };
       return operation;
     },
     // Runs once the members' hosts are connected, before the plan is made.
     async settle(run, members) {
-      // The members' record also lists certificates that other computers have issued.
-      const recorded = await listRecorded(members, client, savedState, run.signal);
-      if (isUnknownClient && recorded.length === 0) throw createUnknownError(loaded, command, client, clientLog);
-      const isNew = ({ serial }: CertificateId) =>
-        [...revocable, ...alreadyRevoked, ...newCrlEntries].every((each) => each.serial !== serial);
-      for (const { serial, fingerprint } of recorded.filter(isNew))
-        newCrlEntries.push({ serial, fingerprint, client, at, authorities: trustedCas.map(identifyAuthority) });
+      // The hosts add their own files, and the certificates that other computers have issued.
+      const all = listRevocable((await inspectCluster(run, members)).input.facts);
+      if (isUnknownClient && all.length === 0) throw createUnknownError(loaded, command, client, clientLog);
+      toRevoke.splice(0, toRevoke.length, ...toEntries(all));
       return run;
     },
     // The run replaces the client's files. The old ones are kept, to verify later that the members refuse them.
@@ -176,63 +187,22 @@ function countUnrevocable(client: string, records: ClientRecords, now: number): 
     ({ fingerprint, notAfter }) => notAfter > now && !withSerial.has(fingerprint),
   );
   const recorded = [...revocable, ...logEntries, ...alreadyRevoked.filter((each) => each.client === client)];
-  const unrecordedCount = issuedCount - new Set(recorded.map(({ fingerprint }) => fingerprint)).size;
+  const unrecordedCount = issuedCount - new Set(recorded.flatMap(({ fingerprint }) => fingerprint ?? [])).size;
   return withoutSerial.length + Math.max(0, unrecordedCount);
 }
 
-type CertificateId = Pick<CertificateInfo, 'serial' | 'fingerprint'>;
+type CertificateId = Pick<IssuedCertificate, 'serial' | 'fingerprint'>;
 
-/**
- * The client's certificates in the members' record. That record is untrusted, so a CA's serial number is left out: revoking it
- * would lock out all clients of that CA.
- */
-async function listRecorded(
-  members: ReadonlyMap<string, Transport>,
-  client: string,
-  { ca }: ControllerState,
-  signal: AbortSignal,
-): Promise<CertificateId[]> {
-  const record = await readRecord(members, signal);
-  if (!record?.isAgreed) return [];
-  const cas = Object.values(ca).flatMap(({ certificatePem, chainPem = '' }) =>
-    inspectCertificates(certificatePem + chainPem),
-  );
-  return record.clients.filter((each) => each.client === client && cas.every(({ serial }) => serial !== each.serial));
-}
-
-/**
- * The client's certificates in this computer's log and files. The log of release 0.1 has no serial numbers, so the files that
- * are still here are read as well.
- */
-async function findCertificates(
-  client: string,
-  { clients, issued }: ControllerState,
-  log: readonly IssuedClient[],
-): Promise<CertificateId[]> {
-  // Only an export on this computer has a folder as its destination; others read like "patroni on 10.0.0.1".
-  const exportedPaths = log.flatMap((each) =>
-    each.copies.flatMap(({ to }) => (isAbsolute(to) ? join(to, `${client}.pem`) : [])),
-  );
-  const exportedPems = await Promise.all(
-    uniq(exportedPaths).map((path) => readUtf8(path, MAX_BYTES.pem).catch(() => '')),
-  );
-  // The client certificates that were issued for the members' hosts. Their ids are such as `pi1/client`.
-  const hostPems = Object.entries(issued).flatMap(([id, { certificatePem }]) =>
-    /\/(?:client|apiserver)$/.test(id) ? certificatePem : [],
-  );
-  const certificates = [clients[client] ?? '', ...hostPems, ...exportedPems].flatMap((pem) => {
-    try {
-      return inspectCertificates(pem).slice(0, 1);
-    } catch {
-      // The file was moved, replaced or damaged since its export.
-      return [];
-    }
-  });
-  return [
-    // An anonymous client's certificate has its name as the organization.
-    ...certificates.filter(({ commonName, organization }) => (commonName ?? organization) === client),
-    ...log.flatMap(({ serial, fingerprint }) => (serial === undefined ? [] : { serial, fingerprint })),
-  ];
+/** The log of release 0.1 has no serial numbers, so the exported files that are still here are read instead. */
+async function readExported(client: string, log: readonly IssuedClient[]): Promise<CertificateInfo[]> {
+  const read = async ({ fingerprint, copies }: IssuedClient) => {
+    // Only an export on this computer has a folder as its destination; others read like "patroni on 10.0.0.1".
+    const paths = copies.flatMap(({ to }) => (isAbsolute(to) ? join(to, `${client}.pem`) : []));
+    // A file may have been moved, replaced or damaged since its export.
+    const certificates = await Promise.all(paths.map((path) => readCertificateFiles([path]).catch(() => [])));
+    return certificates.flat().filter((each) => each.fingerprint === fingerprint);
+  };
+  return (await Promise.all(log.filter(({ serial }) => serial === undefined).map(read))).flat();
 }
 
 /** @throws WizardError `bad-input` for a file without a certificate */
@@ -269,9 +239,6 @@ function assertRevocable(
     throw new WizardError(
       'bad-input',
       t`This is a member certificate (${memberCertificate.id}), not a client certificate.`,
-      {
-        why: t`Revoking it would make the other members reject that member.`,
-      },
     );
   if (given.some(({ isCa }) => isCa))
     throw new WizardError('bad-input', t`This is a CA certificate, not a client certificate.`, {

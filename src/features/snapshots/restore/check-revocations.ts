@@ -12,7 +12,7 @@ import { listClientUpdates } from '../../../plan/client-places.ts';
 import type { RevokedCertificate } from '../../../plan/controller-state.ts';
 import { type Findings, stop, warn } from '../../../plan/finding.ts';
 import { getRevocations, listRefusedSerials, REVOKED_KEY } from '../../../plan/revocation.ts';
-import { type ClusterView, getTrustedCas, tryInspect } from '../../../plan/view.ts';
+import { type ClusterView, tryInspect } from '../../../plan/view.ts';
 
 export interface SnapshotRevocations {
   /** Revoked certificates in the snapshot that this computer has no record of. */
@@ -70,14 +70,15 @@ export function checkRevocations(
 }
 
 /**
- * Whether the new CRL would be unreadable, or would revoke a trusted CA. It is checked here, while the members still run,
+ * Whether the new CRL would be unreadable, or the snapshot revokes a CA. It is checked here, while the members still run,
  * because an external CA may not be known before the plan.
  */
 function locksOutClients(cluster: ClusterView, added: readonly RevokedCertificate[]): boolean {
-  const { revoked } = getRevocations(cluster);
-  if (revoked.length === 0) return false;
-  if (parseCrl(writeCrl(cluster.input.profile.name, revoked)) === undefined) return true;
-  return getTrustedCas(cluster, 'client').some((ca) => added.some(({ serial }) => serial === ca.serial));
+  const { revoked, spared } = getRevocations(cluster);
+  if (revoked.length > 0 && parseCrl(writeCrl(cluster.input.profile.name, revoked)) === undefined) return true;
+  return spared.some(
+    ({ reason, certificate }) => reason === 'ca' && added.some(({ serial }) => serial === certificate.serial),
+  );
 }
 
 /**

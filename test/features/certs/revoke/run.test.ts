@@ -58,7 +58,7 @@ describe('certs revoke', () => {
   it('takes every certificate of that client once: present, former, and on hosts', async () => {
     for (const name of ['first', 'second'] as const) await state.clients.save(leaves[name]);
     await state.saveIssued({ 'pi1/client': issued('ofHost'), 'pi2/client': issued('root') });
-    expect(await choose()).toEqual({ revoked: 'second ofHost first', tried: 'second', notes: [] });
+    expect(await choose()).toEqual({ revoked: 'second first ofHost', tried: 'second', notes: [] });
   });
 
   it('records which CA has signed what it revokes', async () => {
