@@ -8,7 +8,7 @@ import { t } from '../base/language.ts';
 import type { Anchor, LeafSpec } from '../pki/types.ts';
 import { type FolderSpec, getPairPaths, type Ownership } from '../runtimes/layout.ts';
 import type { RenderedFile } from '../runtimes/types.ts';
-import { isRenewal } from './allowed.ts';
+import { isRenewal, isRepair } from './allowed.ts';
 import { listProgramChanges } from './archive-actions.ts';
 import { listCertificateChanges } from './certificate-changes.ts';
 import { checkHostCertificates, type DueLeaf, isDue } from './certificates.ts';
@@ -19,7 +19,7 @@ import { planFileModes, planFolderModes } from './modes.ts';
 import { listExpiredKeys } from './replaced-keys.ts';
 import { getPair, getPendingKeyPath, hasExternalCa } from './requests.ts';
 import { changesStartCheckOnly, listRestartReasons } from './restart-reasons.ts';
-import { planRevocationList } from './revocation.ts';
+import { closesConnections, planRevocationList } from './revocation.ts';
 import type { Content, FileChange } from './types.ts';
 import { type ClusterView, type HostView, hasFormerCa, hasTrustedCa, isRunning, missedNewCa } from './view.ts';
 
@@ -54,9 +54,6 @@ export function planHostFiles(cluster: ClusterView, view: HostView): HostFiles {
   const textFiles = isCertificatesOnly
     ? []
     : [...planRevocationList(cluster, view), ...wantedFiles.files.flatMap((file) => compareText(view, file))];
-  const closesConnections = textFiles.some(
-    ({ content }) => content.kind === 'revocations' && content.closesConnections,
-  );
   const folders = isCertificatesOnly ? [] : [...planFolders(view), ...planFolderModes(view)];
   const modeChanges = isCertificatesOnly
     ? []
@@ -84,9 +81,12 @@ export function planHostFiles(cluster: ClusterView, view: HostView): HostFiles {
       ...listProgramChanges(view),
       ...listRestartReasons(view, wantedFiles, textFiles, certificates.trustChanged),
     );
-    if (hasOldTrust(cluster, view))
+    const isPostponed = cluster.input.postponesRevocationRestarts === true;
+    // A repair may need that restart.
+    if (hasOldTrust(cluster, view) && (!isPostponed || isRepair(cluster.input)))
       restart.push(t`it has not restarted since its trusted CAs or the clients’ access changed`);
-    if (closesConnections) restart.push(t`connections with revoked certificates must be closed`);
+    if (textFiles.some(closesConnections) && !isPostponed)
+      restart.push(t`connections with revoked certificates must be closed`);
   } else if (missedNewCa(cluster, view)) restart.push(t`the trusted CA is read only at startup`);
   if (certificates.files.some(({ needsRestart }) => needsRestart))
     restart.push(t`its JSON gateway acts as an etcd user until then`);

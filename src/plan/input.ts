@@ -51,8 +51,11 @@ export interface PlanInput extends JobInput {
     certificate?: { client: string; fingerprint: string };
     isGone?: true;
   }[];
-  /** Members without a revocation list do not get one in this run, because the restarts would cost the quorum. */
-  postponesRevocationList?: true;
+  /**
+   * The restarts for a revocation would cost the quorum, so they wait for a replay. Members get the new list only if
+   * they have one already.
+   */
+  postponesRevocationRestarts?: true;
   /** The run leaves etcd's users as they are, although the profile's clients differ. */
   keepsUsers?: boolean;
   /** What is known of an external CA. Absent until something has to be signed, and for a self-signed CA. */

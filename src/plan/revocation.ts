@@ -10,18 +10,16 @@ import { t } from '../base/language.ts';
 import { memoizeRecent } from '../base/memoize.ts';
 import { sha256 } from '../base/sha256.ts';
 import { readProcessSettings } from '../etcd/setting.ts';
-import { isManaged } from '../etcd/users.ts';
 import { parseCrl } from '../pki/crl.ts';
 import { readPem } from '../pki/pem.ts';
 import type { Anchor, CertificateInfo } from '../pki/types.ts';
-import { hasLimitedClients } from '../profile/client-access.ts';
 import type { Layout } from '../runtimes/layout.ts';
 import { planAction } from './action.ts';
 import type { RevokedCertificate } from './controller-state.ts';
 import { type Findings, warn } from './finding.ts';
 import { chainsTo } from './leaves.ts';
 import { findSpared, type Spared } from './revocation-guard.ts';
-import { isStart } from './rounds.ts';
+import { getRound, isStart } from './rounds.ts';
 import type { Action, FileChange } from './types.ts';
 import { type ClusterView, getTrustedCas, type HostView } from './view.ts';
 
@@ -139,7 +137,7 @@ const listPresentPorts = ({ hosts }: ClusterView): Anchor[] =>
 function choosePorts(cluster: ClusterView, neededPorts: readonly Anchor[]): Anchor[] {
   const { hosts, input } = cluster;
   const presentPorts = listPresentPorts(cluster);
-  if (input.postponesRevocationList) return presentPorts;
+  if (input.postponesRevocationRestarts) return presentPorts;
   const isSetUpAnew =
     !input.embedded && hosts.every(({ hasStarted, configuredVariables }) => !hasStarted || !configuredVariables);
   if (isSetUpAnew || neededPorts.some((port) => !presentPorts.includes(port))) return [...PORTS];
@@ -151,7 +149,7 @@ function choosePorts(cluster: ClusterView, neededPorts: readonly Anchor[]): Anch
 export const lacksListSetting = (cluster: ClusterView): boolean =>
   getRevocations(cluster).neededPorts.some((port) => !listPresentPorts(cluster).includes(port));
 
-/** Whether the member refuses every revoked certificate once these actions are applied. */
+/** Whether the member refuses every revoked certificate once these actions are applied, and has closed their connections. */
 export function isListInEffect(cluster: ClusterView, view: HostView, actions: readonly Action[]): boolean {
   const ownActions = actions.filter(({ host }) => host === view.name);
   const { neededPorts, spared } = getRevocations(cluster);
@@ -162,23 +160,17 @@ export function isListInEffect(cluster: ClusterView, view: HostView, actions: re
     files.some(({ content }) => content.kind === 'text' && new RegExp(`${port}.crl.file`, 'i').test(content.text));
   const hasSettings = neededPorts.every((port) => getListPath(view, port) === path || getsSetting(port));
   const hasList = files.some((file) => file.path === path) || planRevocationList(cluster, view).length === 0;
-  return hasSettings && hasList && spared.every(({ reason }) => reason !== 'successor');
+  const closingWrite = ownActions.findLast((action) => action.kind === 'files' && action.files.some(closesConnections));
+  const needsRestart = closingWrite !== undefined || cluster.input.state.unreadTrust?.includes(view.name);
+  const restarts = ownActions.some(
+    (action) => isStart(action) && (!closingWrite || getRound(action) >= getRound(closingWrite)),
+  );
+  const isClosed = !needsRestart || restarts;
+  return hasSettings && hasList && isClosed && spared.every(({ reason }) => reason !== 'successor');
 }
 
-/**
- * etcd checks only new connections, so an open watch outlives its certificate. That is tolerated only for a host that
- * leaves, as long as its client's rights do not grow: a member change must not need a restart.
- */
-function mustLoseConnections(cluster: ClusterView, { hasLeft, client }: RevokedCertificate): boolean {
-  const { observed, profile } = cluster.input;
-  const liftsLimits = observed?.users !== undefined && isManaged(observed.users) && !hasLimitedClients(profile);
-  const isRemovedClient =
-    client !== undefined &&
-    profile.certificates.clients.every(({ commonName }) => commonName !== client) &&
-    // A member's own client certificate is logged under the member's name.
-    listRevoked(cluster).every(({ member }) => member !== client);
-  return !hasLeft || liftsLimits || isRemovedClient;
-}
+export const closesConnections = ({ content }: FileChange): boolean =>
+  content.kind === 'revocations' && content.closesConnections === true;
 
 /** Writes the CRL, unless the host already has one with the same serial numbers. */
 export function planRevocationList(cluster: ClusterView, { layout, facts }: HostView): FileChange[] {
@@ -193,26 +185,33 @@ export function planRevocationList(cluster: ClusterView, { layout, facts }: Host
   const content = { kind: 'revocations' as const, revoked };
   if (file === undefined) return [{ path, content, ...ownerAndMode, change: 'create' }];
   if (missing.length === 0 && serialsOnHost?.length === revoked.length) return [];
-  const closesConnections = missing.some((each) => mustLoseConnections(cluster, each));
+  // etcd checks only new connections, so an open watch would outlive its certificate.
+  const newContent = { ...content, ...(missing.length > 0 && { closesConnections: true as const }) };
   const reason =
     missing.length > 0
       ? t`is missing ${formatCount(missing.length, 'revoked certificate')}`
       : t`lists certificates that are not revoked`;
-  const newContent = { ...content, ...(closesConnections && { closesConnections }) };
   return [{ path, content: newContent, ...ownerAndMode, change: 'replace', reason }];
 }
 
 /** Warns about the effect on clients when running members get a new CRL. */
 export function noteRevocation(cluster: ClusterView, actions: readonly Action[]): Findings {
   // What leaves the profile has a finding of its own.
-  const addsRevocations = ({ content, change }: FileChange) =>
-    content.kind === 'revocations' &&
-    content.revoked.some(({ hasLeft }) => !hasLeft) &&
-    (change === 'create' || content.closesConnections);
+  const addsRevocations = (host: string, { content, path }: FileChange) => {
+    const listed = readList(cluster.hosts.find(({ name }) => name === host)?.facts.files[path])?.serials;
+    return (
+      content.kind === 'revocations' &&
+      content.revoked.some(({ hasLeft, serial }) => !hasLeft && !listed?.includes(serial))
+    );
+  };
   const isRestarted = (host: string) =>
     actions.some((action) => action.kind === 'restart' && action.wasRunning && action.host === host);
   const hosts = actions.flatMap((action) =>
-    action.kind === 'files' && action.files.some(addsRevocations) && isRestarted(action.host) ? action.host : [],
+    action.kind === 'files' &&
+    action.files.some((file) => addsRevocations(action.host, file)) &&
+    isRestarted(action.host)
+      ? action.host
+      : [],
   );
   const waiting = getRevocations(cluster).spared.filter(
     ({ reason, certificate }) => reason === 'successor' && !certificate.hasLeft,

@@ -15,25 +15,22 @@ import { readClusterName } from '../../etcd/render.ts';
 import { planAction } from '../../plan/action.ts';
 import { getPresentVersion } from '../../plan/archive-actions.ts';
 import { type Findings, flattenFindings, note, stop, warn } from '../../plan/finding.ts';
-import { buildFilesAction } from '../../plan/host-actions.ts';
 import { planJobRemovals } from '../../plan/host-jobs.ts';
 import type { OperationPlan } from '../../plan/operation.ts';
 import { planGuardRemoval } from '../../plan/package-guard.ts';
 import { listAdopted, noteKept, stopForAdopted } from '../../plan/preflight/adopted.ts';
 import { NO_MEMBER_LIST } from '../../plan/preflight/identity.ts';
-import { REPLACEMENT_ROUND } from '../../plan/replacements.ts';
-import { lacksListSetting, planRevocationList } from '../../plan/revocation.ts';
-import { getRound, isStart } from '../../plan/rounds.ts';
 import { findOutage } from '../../plan/safety/find-outage.ts';
 import { planMemberStop, planMoveAside } from '../../plan/stop-member.ts';
-import type { Action, FileChange } from '../../plan/types.ts';
+import type { Action } from '../../plan/types.ts';
 import { adviseSystemUpgrade, formatUpgradeCommand, toUpgradeTarget } from '../../plan/upgrade-command.ts';
-import type { ClusterView, HostView } from '../../plan/view.ts';
+import type { ClusterView } from '../../plan/view.ts';
 import type { ProfileHost } from '../../profile/schema.ts';
 import { getLayout, getRuntime } from '../../runtimes/index.ts';
 import { listDataFolders } from '../../runtimes/layout.ts';
 import { arrangeJoins } from './join-steps.ts';
 import { checkJoiningVersion } from './joining-version.ts';
+import { keepRevocations, restartBeforeRemoval } from './revocation-steps.ts';
 import { describeMissingQuorum, isServingCluster, type ServingCluster } from './serving-cluster.ts';
 
 /** A change of members, as the `member` command asks for it. The run's profile already has the resulting hosts. */
@@ -95,41 +92,6 @@ function arrange(cluster: ServingCluster, change: MemberChange, actions: Action[
   if (!change.retires || findOutage(cluster, restartingLast) === undefined) return restartingLast;
   const restartingFirst = [...restartBeforeRemoval(cluster, updates), ...removal, ...planRetirement(cluster)];
   return findOutage(cluster, restartingFirst) === undefined ? restartingFirst : restartingLast;
-}
-
-/**
- * If some members are down, the others get only the revocation list, where that needs no restart. The next replay
- * updates all of them together.
- */
-function keepRevocations(cluster: ClusterView, actions: readonly Action[]): Action[] {
-  const newCertificates = actions.filter(({ host, round }) => host === 'controller' || round === REPLACEMENT_ROUND);
-  if (lacksListSetting(cluster)) return newCertificates;
-  return [...newCertificates, ...cluster.hosts.flatMap((view) => planListUpdate(cluster, view))];
-}
-
-function planListUpdate(cluster: ClusterView, view: HostView): Action[] {
-  const files = planRevocationList(cluster, view);
-  const reasons = files.map(() => t`certificates were revoked`);
-  return buildFilesAction(view, { files, reasons }).map((action) => ({ ...action, id: `${action.id}:revocations` }));
-}
-
-/**
- * Two members cannot restart without an outage, so they do it while the third one still votes. Its certificates go on
- * their revocation list only after its removal.
- */
-function restartBeforeRemoval(cluster: ClusterView, actions: readonly Action[]): Action[] {
-  const restarted = cluster.hosts.filter(({ name }) => actions.some((each) => isStart(each) && each.host === name));
-  const spareLeaver = (file: FileChange): FileChange => {
-    if (file.content.kind !== 'revocations') return file;
-    const revoked = file.content.revoked.filter(({ member }) => member !== cluster.input.allowed.leavingName);
-    return { ...file, content: { ...file.content, revoked } };
-  };
-  const reordered = actions.map((action): Action => {
-    if (getRound(action) !== 1 || restarted.every(({ name }) => name !== action.host)) return action;
-    const early = { ...action, round: -1 };
-    return early.kind === 'files' ? { ...early, files: early.files.map(spareLeaver) } : early;
-  });
-  return [...reordered, ...restarted.flatMap((view) => planListUpdate(cluster, view))];
 }
 
 const planRemoval = ({ leaving }: ClusterView): Action[] =>

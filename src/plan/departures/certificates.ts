@@ -72,14 +72,16 @@ function listKeptSerials(cluster: ClusterView, successor: HostView): string[] {
   return successor.getsNewData && leaves.some(isDue) ? [] : leaves.flatMap(({ existing }) => existing?.serial ?? []);
 }
 
+/** What an interrupted run has begun to revoke. A finished run leaves a record that is newer than its revocations. */
+export const listUnrecorded = (cluster: ClusterView, record: FoundRecord | undefined): RevokedCertificate[] =>
+  listRevoked(cluster).filter(({ hasLeft, at }) => hasLeft && record !== undefined && at > Date.parse(record.date));
+
 /** Whether a member is replaced on its own disk, so that nothing leaves. */
 export function staysOnDisk(cluster: ClusterView, name: string, before: Profile, record: FoundRecord | undefined) {
   const { address } = before.hosts.find((host) => host.name === name) ?? {};
   const successor = cluster.hosts.find((view) => view.name === name && view.host.address === address);
-  // An interrupted run may have set up a reinstalled host already. Its revocations are then newer than the record.
-  const isResumed = listRevoked(cluster).some(
-    ({ member, at }) => member === name && record !== undefined && at > Date.parse(record.date),
-  );
+  // An interrupted run may have set up a reinstalled host already.
+  const isResumed = listUnrecorded(cluster, record).some(({ member }) => member === name);
   return successor !== undefined && !isResumed && listKeptSerials(cluster, successor).length > 0;
 }
 

@@ -38,16 +38,24 @@ export function checkPrograms(
     );
 }
 
-export function warnOfUnconfirmed({ profileArg }: ClusterView, certificates: RevokedCertificate[]): PreflightFinding {
-  const names = formatList(uniq(certificates.map(nameHolder)));
-  return warn('revocation-unfinished', [], {
-    what: t`This run cannot finish revoking the certificates of ${names}.`,
-    why: t`Only a cluster with quorum can confirm that a member has left.`,
+const UNFINISHED_REASONS = {
+  unconfirmed: t`Only a cluster with quorum can confirm that a member has left.`,
+  postponed: t`That needs a restart of every member, which must not cost the quorum. A certificate that is still in use is replaced first.`,
+};
+
+export const warnOfUnfinished = (
+  { profileArg }: ClusterView,
+  certificates: readonly RevokedCertificate[],
+  reason: keyof typeof UNFINISHED_REASONS,
+): Findings =>
+  certificates.length > 0 &&
+  warn('revocation-unfinished', [], {
+    what: t`This run cannot finish revoking the certificates of ${formatList(uniq(certificates.map(nameHolder)))}.`,
+    why: UNFINISHED_REASONS[reason],
     remedy: [t`To finish it:`, `etcd-wizard replay ${profileArg}`],
     isUnmet: true,
     isUndone: true,
   });
-}
 
 export function describeDepartures(
   { input, profileArg }: ClusterView,
@@ -62,19 +70,8 @@ export function describeDepartures(
   const updates = listPlaceUpdates({ profile, profileArg, places }, reissued);
   return [
     revoked.length > 0 &&
-      (revocation === 'unfinished'
-        ? warn('revocation-unfinished', [], {
-            what: t`This run cannot finish revoking the certificates of ${names}.`,
-            why: t`That needs every member, and in an older cluster a restart. A certificate that is still in use is replaced first.`,
-            remedy: [t`To finish it:`, `etcd-wizard replay ${profileArg}`],
-            isUnmet: true,
-            isUndone: true,
-          })
-        : warn('access-revoked', [], {
-            what: t`The certificates of ${names} are revoked.`,
-            why: '',
-            isLoss: true,
-          })),
+      revocation !== 'unfinished' &&
+      warn('access-revoked', [], { what: t`The certificates of ${names} are revoked.`, why: '', isLoss: true }),
     updates.length > 0 &&
       warn('copies-revoked', [], {
         what: t`Exported files of ${formatList(reissued)} stop working, because a host that leaves has the same certificate.`,

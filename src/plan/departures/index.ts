@@ -17,12 +17,12 @@ import { flattenFindings, isBlocked } from '../finding.ts';
 import type { PlanInput } from '../input.ts';
 import { type IssuedCertificate, listIssued, pickMemberCertificates } from '../issued.ts';
 import type { OperationPlan } from '../operation.ts';
-import { getRevocations, isListInEffect, lacksListSetting, listRevoked } from '../revocation.ts';
+import { getRevocations, isListInEffect, listRevoked } from '../revocation.ts';
 import { findOutage } from '../safety/find-outage.ts';
 import type { FileChange, Plan } from '../types.ts';
 import { buildClusterView, type ClusterView } from '../view.ts';
-import { type Departures, findDepartures, listLeftovers, staysOnDisk } from './certificates.ts';
-import { checkPrograms, describeDepartures, warnOfSpared, warnOfUnconfirmed } from './findings.ts';
+import { type Departures, findDepartures, listLeftovers, listUnrecorded, staysOnDisk } from './certificates.ts';
+import { checkPrograms, describeDepartures, warnOfSpared, warnOfUnfinished } from './findings.ts';
 import { findLeavingHolders } from './holders.ts';
 
 declare module '../types.ts' {
@@ -53,7 +53,7 @@ export function planWithDepartures(
   const isConfirmed = cluster.serves || isRestore(input) || cluster.state === 'new';
   const unconfirmed = isConfirmed ? [] : revoked.filter(({ member }) => member !== undefined);
   if (unconfirmed.length > 0) {
-    const findings = [...firstPlan.findings, warnOfUnconfirmed(cluster, unconfirmed)];
+    const findings = flattenFindings([firstPlan.findings, warnOfUnfinished(cluster, unconfirmed, 'unconfirmed')]);
     return { ...firstPlan, nextRecord: undefined, findings };
   }
   const revokingInput = withRevoked(input, revoked);
@@ -65,12 +65,14 @@ export function planWithDepartures(
   const postponed = revoked.filter(({ member }) => plan.isPreliminary || (plan.waiting && member !== undefined));
   const added = revoked.filter((each) => !postponed.includes(each));
   const revokingCluster = revoked.length > 0 ? buildClusterView(revokingInput) : cluster;
-  const verdict = judgeRevocation(revokingCluster, plan, history, added);
+  const ofThisRun = [...listUnrecorded(cluster, nextRecord.previousRecord), ...added];
+  const verdict = judgeRevocation(revokingCluster, plan, history, ofThisRun);
   const spared = getRevocations(revokingCluster).spared.filter(({ reason }) => reason !== 'successor');
   const effective = added.filter((each) => spared.every(({ certificate }) => certificate !== each));
   const findings = [
     describeDepartures(cluster, { ...departures, revoked: effective }, verdict),
-    spared.map((each) => warnOfSpared(cluster, each, added.includes(each.certificate))),
+    verdict.revocation === 'unfinished' && warnOfUnfinished(cluster, ofThisRun, 'postponed'),
+    spared.map((each) => warnOfSpared(cluster, each, ofThisRun.includes(each.certificate))),
   ];
   return {
     ...plan,
@@ -108,17 +110,17 @@ function withRevoked(input: PlanInput, added: readonly RevokedCertificate[]): Pl
 }
 
 /**
- * Members that were set up without a revocation list need a restart for their first one. A member change or a repair
- * leaves that to a replay if it would cost the quorum.
+ * A revocation restarts the members, because only that closes open connections. A member change or a repair leaves the
+ * restarts to a replay if they would cost the quorum.
  */
 function planKeepingQuorum(input: PlanInput, planWith: (input: PlanInput) => Plan): Plan {
   const plan = planWith(input);
   if (!skipsUnrelatedWork(input) && !canSkipHosts(input)) return plan;
   const cluster = buildClusterView(input);
   const isHarmless = (each: Plan) => !isBlocked(each) && findOutage(cluster, each.actions) === undefined;
-  if (!lacksListSetting(cluster) || isHarmless(plan)) return plan;
-  const planWithoutList = planWith({ ...input, postponesRevocationList: true });
-  return isHarmless(planWithoutList) ? planWithoutList : plan;
+  if (listRevoked(cluster).length === 0 || isHarmless(plan)) return plan;
+  const planWithoutRestarts = planWith({ ...input, postponesRevocationRestarts: true });
+  return isHarmless(planWithoutRestarts) ? planWithoutRestarts : plan;
 }
 
 /** @param added the certificates that this run revokes */

@@ -64,8 +64,35 @@ it('revokes every certificate that a removed member has had, although its host i
   const serials = [...earlier, ...listSerials('pi3')].sort();
   await cluster.etcd.halt('pi3');
   cluster.hosts.pi3.refusesLogins = true;
-  expect(await run('member remove lab pi3')).not.toContain(RESTART);
+  // Two members cannot restart without an outage, so open connections stay until a replay.
+  expect(await run('member remove lab pi3', 4, '"revocation-unfinished"')).not.toContain(RESTART);
   expect([listRevoked('pi1'), listRevoked('pi2')]).toEqual([serials, serials]);
+  await run('replay lab', 0, '"restart:pi1"', '"restart:pi2"');
+  expect((await cluster.state.read()).operations).toBeUndefined();
+  await expectNothingToDo();
+});
+
+it('closes the connections of a removed host while its member still votes', async () => {
+  const [server, peer, client] = listSerials('pi3');
+  let listedAtRemoval: string[] | undefined;
+  cluster.etcd.onChange = (_, call) => {
+    if (call.startsWith('remove')) listedAtRemoval = listRevoked('pi1');
+  };
+  const output = await run('member remove lab pi3');
+  expect(output).not.toContain('"restart-outage"');
+  expectOrder(output, 'files:pi2', 'restart:pi2', 'member-remove:pi3');
+  expect(listedAtRemoval).toEqual([server, client].sort());
+  expect(listRevoked('pi1')).toEqual([server, peer, client].sort());
+  await expectNothingToDo();
+});
+
+variant('leaves a removal unfinished if the client port accepts the peer certificate, too', async () => {
+  await cluster.wipe();
+  await cluster.configure('ca: { peers: same }');
+  await run('replay lab');
+  await run('member remove lab pi3', 4, '"revocation-unfinished"');
+  await run('replay lab', 0, '"restart:pi1"', '"restart:pi2"');
+  await expectNothingToDo();
 });
 
 function editRecord(edit: (record: AppliedRecord) => Partial<AppliedRecord>): void {
@@ -197,11 +224,13 @@ describe('a stacked host with a copy of the first host’s API server certificat
 });
 
 variant('revokes a replaced member only if its successor has other certificates', async () => {
-  const serials = listSerials('pi3').sort();
-  await run('member replace lab pi3');
+  const earlier = listSerials('pi3');
+  await run('certs renew lab --all');
+  const serials = [...earlier, ...listSerials('pi3')].sort();
+  expect(await run('member replace lab pi3')).not.toContain('"access-revoked"');
   expect(listRevoked('pi1')).toEqual([]);
   await cluster.lose('pi3');
-  await run('member replace lab pi3');
+  expectOrder(await run('member replace lab pi3'), 'member-promote:pi3', 'restart:pi2');
   expect([listRevoked('pi1'), listRevoked('pi3')]).toEqual([serials, serials]);
   await expectNothingToDo();
 });
@@ -210,7 +239,7 @@ variant('replaces a program’s certificate on the host that stays before it rev
   const other = `root@${ADDRESSES.pi4}:${PORTS.ssh}`;
   await run(`handoff k3s lab --no-check --hosts pi1,${other}`);
   const serial = readSerial('pi4', K3S);
-  const output = await run(`handoff k3s lab --disconnect ${other}`);
+  const output = await run(`handoff k3s lab --disconnect ${other}`, 0, '"restart:pi2"');
   expect(listRevoked('pi2')).toEqual([serial]);
   expect(readSerial('pi1', K3S)).not.toBe(serial);
   expect(output.lastIndexOf('"kind":"client-files","state"')).toBeLessThan(output.indexOf('"kind":"files","state"'));
