@@ -11,19 +11,19 @@ export type ReadAt = (offset: number, length: number) => Promise<Buffer>;
 /** Its message is a sentence about the file. */
 export class BoltError extends Error {}
 
-const MAGIC = 0xed0cdaed;
-const VERSION = 2;
+export const MAGIC = 0xed0cdaed;
+export const VERSION = 2;
 /** A page header: page number at 0, flags at 8, number of elements at 10, number of overflow pages at 12. */
-const HEADER_BYTES = 16;
-const ELEMENT_BYTES = 16;
+export const HEADER_BYTES = 16;
+export const ELEMENT_BYTES = 16;
 /** The meta data after a page header: magic at 0, version at 4, page size at 8, root at 16, page count at 40, transaction at 48. */
-const META_BYTES = 64;
+export const META_BYTES = 64;
 /** A bucket's value begins with the number of its root page and a sequence. */
-const BUCKET_HEADER_BYTES = 16;
+export const BUCKET_HEADER_BYTES = 16;
 /** Flags of a page (BRANCH, LEAF) and of a leaf's element (BUCKET). */
 const BRANCH = 0x01;
-const LEAF = 0x02;
-const BUCKET = 0x01;
+export const LEAF = 0x02;
+export const BUCKET = 0x01;
 /** A tree of etcd's size has four levels; a damaged one may have a loop. */
 const MAX_DEPTH = 32;
 /** No system has pages above 64 kB. A larger value continues in the following pages. */
@@ -33,9 +33,12 @@ const MAX_OVERFLOW_BYTES = 1 << 28;
 /** Leaves that lie side by side are read in chunks of this size. */
 const CHUNK_BYTES = 1 << 20;
 
-interface Entry {
+export interface KeyValue {
   key: Buffer;
   value: Buffer;
+}
+
+interface Entry extends KeyValue {
   isBucket: boolean;
   /** The position of the value in the file. */
   offset: number;
@@ -56,7 +59,7 @@ interface Page {
 
 export class BoltFile {
   readonly #read: ReadAt;
-  readonly #pageBytes: number;
+  readonly pageBytes: number;
   readonly #root: number;
   /** The minimum size of the file, according to its meta page. */
   readonly bytes: number;
@@ -65,7 +68,7 @@ export class BoltFile {
 
   private constructor(read: ReadAt, pageBytes: number, meta: Buffer) {
     this.#read = read;
-    this.#pageBytes = pageBytes;
+    this.pageBytes = pageBytes;
     this.#root = readUint64(meta, 16);
     this.bytes = readUint64(meta, 40) * pageBytes;
     this.transaction = readUint64(meta, 48);
@@ -88,9 +91,14 @@ export class BoltFile {
   }
 
   /** All entries of a small bucket, in order; empty if there is no such bucket. @throws BoltError */
-  async list(bucket: string): Promise<{ key: Buffer; value: Buffer }[]> {
+  async list(bucket: string): Promise<KeyValue[]> {
     const page = await this.#findBucket(bucket);
     return page === undefined ? [] : this.#listEntries(page, 0);
+  }
+
+  /** Each value leads to a bucket's pages, or has its entries. @throws BoltError */
+  async listBuckets(): Promise<Entry[]> {
+    return this.#listEntries(await this.#readPage(this.#root), 0);
   }
 
   /** The last key of a bucket, read with one page a level. @throws BoltError */
@@ -116,15 +124,15 @@ export class BoltFile {
     // The outer loop reads a chunk, and the inner one yields the leaves that begin in it.
     for (let next = 0; next < ids.length;) {
       const first = ids[next] ?? 0;
-      const chunk = await this.#read(first * this.#pageBytes, Math.max(CHUNK_BYTES, this.#pageBytes));
-      if (chunk.length < this.#pageBytes) throw createDamageError();
+      const chunk = await this.#read(first * this.pageBytes, Math.max(CHUNK_BYTES, this.pageBytes));
+      if (chunk.length < this.pageBytes) throw createDamageError();
       for (; next < ids.length; next += 1) {
         const id = ids[next] ?? 0;
-        const page = chunk.subarray((id - first) * this.#pageBytes);
-        if (page.length < this.#pageBytes) break;
-        const bytes = (1 + page.readUInt32LE(12)) * this.#pageBytes;
+        const page = chunk.subarray((id - first) * this.pageBytes);
+        if (page.length < this.pageBytes) break;
+        const bytes = (1 + page.readUInt32LE(12)) * this.pageBytes;
         const isWhole = bytes <= page.length && readUint64(page, 0) === id;
-        yield toLeaf(isWhole ? parsePage(page.subarray(0, bytes), id * this.#pageBytes) : await this.#readPage(id));
+        yield toLeaf(isWhole ? parsePage(page.subarray(0, bytes), id * this.pageBytes) : await this.#readPage(id));
       }
     }
   }
@@ -138,7 +146,7 @@ export class BoltFile {
     for (let depth = 0; depth < MAX_DEPTH; depth += 1) {
       const [first] = level;
       // A level with more pages than the file has means that pages refer to each other in a loop.
-      if (first === undefined || level.length * this.#pageBytes > this.bytes) break;
+      if (first === undefined || level.length * this.pageBytes > this.bytes) break;
       if ((await this.#readPage(first)).isLeaf) return level.sort((a, b) => a - b);
       const next: number[] = [];
       for (const id of level) next.push(...listChildren(await this.#readPage(id)));
@@ -148,7 +156,7 @@ export class BoltFile {
   }
 
   async #findBucket(name: string): Promise<Page | undefined> {
-    const buckets = await this.#listEntries(await this.#readPage(this.#root), 0);
+    const buckets = await this.listBuckets();
     const found = buckets.find(({ key, isBucket }) => isBucket && key.toString('latin1') === name);
     if (found === undefined) return undefined;
     const root = readUint64(found.value, 0);
@@ -169,12 +177,12 @@ export class BoltFile {
   }
 
   async #readPage(id: number): Promise<Page> {
-    const at = id * this.#pageBytes;
-    const first = await this.#read(at, this.#pageBytes);
-    if (first.length < this.#pageBytes || readUint64(first, 0) !== id) throw createDamageError();
-    const overflowBytes = first.readUInt32LE(12) * this.#pageBytes;
+    const at = id * this.pageBytes;
+    const first = await this.#read(at, this.pageBytes);
+    if (first.length < this.pageBytes || readUint64(first, 0) !== id) throw createDamageError();
+    const overflowBytes = first.readUInt32LE(12) * this.pageBytes;
     if (overflowBytes > MAX_OVERFLOW_BYTES) throw createDamageError();
-    return parsePage(overflowBytes === 0 ? first : await this.#read(at, this.#pageBytes + overflowBytes), at);
+    return parsePage(overflowBytes === 0 ? first : await this.#read(at, this.pageBytes + overflowBytes), at);
   }
 }
 

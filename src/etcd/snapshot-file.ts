@@ -3,8 +3,6 @@
 import { formatStamp } from '../base/format.ts';
 import { t } from '../base/language.ts';
 import { BoltError, BoltFile, type ReadAt } from './bolt.ts';
-import { Message } from './protobuf.ts';
-import { type EtcdUsers, MARK, readPermissions } from './users.ts';
 
 /** A snapshot ends with the SHA-256 of everything before it. */
 export const CHECKSUM_BYTES = 32;
@@ -28,10 +26,6 @@ export interface SnapshotContent {
   compacted: number;
   /** The members of the cluster that it was taken from. */
   members: { /** Hexadecimal. */ id: string; name: string; peerUrls: string[] }[];
-  /** etcd's authentication is enabled and managed by etcd-wizard. */
-  limitsClients?: true;
-  /** Absent if authentication is off. */
-  users?: EtcdUsers;
   /** The minor version of its data format, such as 3.6. etcd records it from 3.6 on. */
   storageVersion?: string;
 }
@@ -53,12 +47,6 @@ export async function readSnapshotContent(read: ReadAt): Promise<SnapshotContent
   const [meta, members] = [await file.list('meta'), await file.list('members')];
   if (meta.length === 0 || (lastKey !== undefined && lastKey.length < REVISION_BYTES))
     throw new BoltError(t`It is a database, but not an etcd database.`);
-  const isAuthEnabled = (await file.list('auth')).some(
-    ({ key, value }) => key.toString() === 'authEnabled' && value[0] === 1,
-  );
-  // MARK is the role that etcd-wizard creates when it enables authentication.
-  const users = isAuthEnabled ? await readUsers(file) : undefined;
-  const isManaged = users?.roles[MARK] !== undefined;
   // The keys are scheduledCompactRev and finishedCompactRev.
   const compactions = meta.flatMap(({ key, value }) =>
     /CompactRev$/.test(key.toString()) ? [readRevision(value)] : [],
@@ -70,25 +58,7 @@ export async function readSnapshotContent(read: ReadAt): Promise<SnapshotContent
     revision: lastKey === undefined ? 1 : readRevision(lastKey),
     compacted: Math.max(0, ...compactions),
     members: members.flatMap(({ key, value }) => parseMember(key, value)),
-    ...(isManaged && { limitsClients: true }),
-    ...(users && { users }),
     ...(storageVersion && { storageVersion }),
-  };
-}
-
-/** The buckets hold the messages User and Role of etcd's auth.proto. A user's roles are field 3. */
-async function readUsers(file: BoltFile): Promise<EtcdUsers> {
-  const readAll = async <T>(bucket: string, read: (message: Message) => T) => {
-    const entries = await file.list(bucket);
-    try {
-      return Object.fromEntries(entries.map(({ key, value }) => [key.toString(), read(new Message(value))]));
-    } catch {
-      throw new BoltError(t`Its users or roles are damaged.`);
-    }
-  };
-  return {
-    users: await readAll('authUsers', (user) => user.texts(3)),
-    roles: await readAll('authRoles', readPermissions),
   };
 }
 

@@ -65,6 +65,8 @@ export interface UserStep {
   request: MessageFields;
   /** The equivalent etcdctl command. */
   command: string;
+  /** The arguments of that command. */
+  words: string[];
   /** The user’s password is still to be added, as field 2. */
   passwordOf?: string;
 }
@@ -78,7 +80,7 @@ const FIRST_KEY = '00';
 
 const ROOT = 'root';
 /** A role without permissions, which marks the users that the wizard created. */
-export const MARK = 'etcd-wizard';
+const MARK = 'etcd-wizard';
 const getRole = (user: string): string => `${MARK}-${user}`;
 /** A role that marks the wizard's users with a password. No client can have this name. */
 const PASSWORD_ROLE = getRole(':login');
@@ -235,10 +237,15 @@ function addUser(name: string, hasPassword: boolean): UserStep {
   return createStep('UserAdd', { 1: name, 3: { 1: true } }, 'user', 'add', name, '--no-password');
 }
 
+export const setPassword = (name: string): UserStep => ({
+  ...createStep('UserChangePassword', { 1: name }, 'user', 'passwd', '--interactive=false', name),
+  passwordOf: name,
+});
+
 const listOwnUsers = (users: EtcdUsers['users']): string[] =>
   Object.entries(users).flatMap(([name, roles]) => (roles.includes(MARK) ? [name] : []));
-const listOwnRoles = (roles: EtcdUsers['roles']): string[] =>
-  Object.keys(roles).filter((name) => name.startsWith(getRole('')));
+export const isOwnRole = (name: string): boolean => name.startsWith(getRole(''));
+const listOwnRoles = (roles: EtcdUsers['roles']): string[] => Object.keys(roles).filter(isOwnRole);
 
 const deleteUser = (name: string): UserStep => createStep('UserDelete', { 1: name }, 'user', 'delete', name);
 const deleteRole = (name: string): UserStep => createStep('RoleDelete', { 1: name }, 'role', 'delete', name);
@@ -246,6 +253,7 @@ const createStep = (method: string, request: MessageFields, ...words: string[]):
   method,
   request,
   command: quoteAll(['etcdctl', ...words]),
+  words,
 });
 
 /** "read /a/, write /b/", for the plan. */

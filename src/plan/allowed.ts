@@ -6,7 +6,6 @@
  * functions below derive the rest. Which fields of the profile an operation applies is a separate question: see `Operation.owns`.
  */
 
-import type { EtcdUsers } from '../etcd/users.ts';
 export interface Allowed extends Workload, Absences, MemberChanges, Restore, Upgrade {}
 
 /** How much of a replay's work the operation does. */
@@ -64,13 +63,6 @@ interface MemberChanges {
 interface Restore {
   /** The cluster token of the restored data. Set by a restore and a rescue. */
   newToken?: string;
-  /**
-   * The snapshot has etcd users that limit clients to certain keys. The restore removes those users if the profile has
-   * no such limits.
-   */
-  restoresLimitedUsers?: true;
-  /** The users in the snapshot. Absent if its authentication is off. */
-  restoredUsers?: EtcdUsers | undefined;
 }
 
 /** `upgrade`, and its rollback after a failure. */

@@ -25,7 +25,7 @@ const IDS_BY_SEVERITY = [
   // Clients stay locked out.
   ...['faults-return', 'clients-need-ca', 'ca-dropped', 'http-closed', 'issuer-changed', 'rotation-clients'],
   ...['certificates-revoked', 'snapshot-revocations', 'client-removal', 'quota-too-small'],
-  ...['kubernetes-refused', 'json-clients-refused', 'password-required', 'users-on', 'limits-lapse'],
+  ...['kubernetes-refused', 'json-clients-refused', 'password-required', 'users-on'],
   OTHERS,
   // An outage ends by itself.
   ...['rotation-at-once', 'restart-outage', 'drill-outage', 'defragmentation-outage', 'drill-control-plane'],

@@ -2,14 +2,12 @@
  * etcd checks a watch only when it is created, so an open one outlives the access that allowed it. Only a restart ends
  * it. Pure.
  */
-import { formatList } from '../base/format.ts';
 import { t } from '../base/language.ts';
 import { losesReadAccess } from '../etcd/users.ts';
 import { planAction } from './action.ts';
-import { isRenewal, isRestore, skipsUnrelatedWork } from './allowed.ts';
+import { isRenewal, skipsUnrelatedWork } from './allowed.ts';
 import { findRecord } from './applied/record.ts';
 import { hasOldTrust } from './file-changes.ts';
-import { type Findings, warn } from './finding.ts';
 import { getRound, isStart } from './rounds.ts';
 import type { Action } from './types.ts';
 import type { ClusterView, HostView } from './view.ts';
@@ -20,10 +18,8 @@ import type { ClusterView, HostView } from './view.ts';
  */
 export function listNarrowedClients(cluster: ClusterView, isPaused = false): string[] {
   const { input, state } = cluster;
-  if (state !== 'running' && !isRestore(input)) return [];
-  // Restored members serve with the snapshot's users until the run has changed those.
-  const presentUsers = startsWithSnapshot(cluster) ? input.allowed.restoredUsers : input.observed?.users;
-  const users = isPaused ? undefined : presentUsers;
+  if (state !== 'running') return [];
+  const users = isPaused ? undefined : input.observed?.users;
   // Another computer may have issued the certificate.
   const exists = (client: string) =>
     input.state.clients[client] !== undefined ||
@@ -31,22 +27,6 @@ export function listNarrowedClients(cluster: ClusterView, isPaused = false): str
   return input.profile.certificates.clients.flatMap(({ commonName: name, access }) =>
     access !== undefined && losesReadAccess(name, access, users) && (users !== undefined || exists(name)) ? name : [],
   );
-}
-
-/** False if an interrupted restore has got so far that the cluster serves the new data, and shows its users. */
-const startsWithSnapshot = ({ input, hosts, serves }: ClusterView): boolean =>
-  isRestore(input) && (!serves || hosts.some(({ getsNewData }) => getsNewData));
-
-/** etcd's users can be changed only through a member that serves. */
-export function warnOfWiderRights(cluster: ClusterView): Findings {
-  const clients = startsWithSnapshot(cluster) ? listNarrowedClients(cluster) : [];
-  if (clients.length === 0) return [];
-  return warn('limits-lapse', [], {
-    what: t`The snapshot gives ${formatList(clients)} more access than the profile does.`,
-    why: t`That access applies from the members’ start until the last restart of this plan.`,
-    remedy: [t`To prevent that, stop these programs until the restore has finished.`],
-    isLoss: true,
-  });
 }
 
 /**

@@ -89,22 +89,28 @@ export function pausesUsers({ hosts, input }: ClusterView): boolean {
 
 const isUnfinishedPackageUpgrade = ({ kind }: UnfinishedOperation): boolean => kind === 'packages';
 
-/** The steps that make etcd's users match the profile. */
+/** Whether the cluster that a restore replaces is known to have served without authentication. */
+function hadNoAuthentication({ input, present, serves }: ClusterView): boolean {
+  if (serves) return (present?.users ?? present?.usersProblem) === undefined;
+  const record = findRecord(input.facts);
+  return record !== undefined && !hasLimitedClients(record.profile);
+}
+
 function findChange(cluster: ClusterView): { steps: UserStep[]; turnsAuth?: 'on' | 'off' } | undefined {
   const { input, state } = cluster;
   const { profile, observed, allowed } = input;
-  if (!isRestore(input)) {
-    // The users of a stopped cluster cannot be read. The next replay compares them.
-    if (state === 'stopped' || observed?.usersProblem !== undefined) return undefined;
-    // An unfinished package upgrade may have left members on 3.4 and 3.5, with authentication paused. Only that upgrade
-    // or its rollback (`allowed.packages`) turns it on again.
-    const isPausedByUpgrade = !observed?.users && input.state.operations?.some(isUnfinishedPackageUpgrade);
-    if (isPausedByUpgrade && !allowed.packages) return undefined;
-  }
-  // A snapshot brings its own users, which are compared once it is restored.
-  const presentUsers = isRestore(input) ? undefined : observed?.users;
-  if (allowed.restoresLimitedUsers && !hasLimitedClients(profile))
-    return { steps: listStepsBack(NO_USERS), turnsAuth: 'off' };
+  // A restore brings its data with the users set. Its findings still depend on what changes for the clients.
+  if (isRestore(input) && state !== 'running')
+    return hasLimitedClients(profile)
+      ? { steps: [], ...(hadNoAuthentication(cluster) && { turnsAuth: 'on' }) }
+      : undefined;
+  // The users of a stopped cluster cannot be read. The next replay compares them.
+  if (state === 'stopped' || observed?.usersProblem !== undefined) return undefined;
+  const presentUsers = observed?.users;
+  // An unfinished package upgrade may have left members on 3.4 and 3.5, with authentication paused. Only that upgrade
+  // or its rollback (`allowed.packages`) turns it on again.
+  const isPausedByUpgrade = !presentUsers && input.state.operations?.some(isUnfinishedPackageUpgrade);
+  if (isPausedByUpgrade && !allowed.packages) return undefined;
   const steps = listUserChanges(input, presentUsers ?? NO_USERS, presentUsers !== undefined && !pausesUsers(cluster));
   if (steps.length === 0) return undefined;
   if (steps.some(({ method }) => method === 'AuthDisable')) return { steps, turnsAuth: 'off' };
@@ -135,7 +141,7 @@ function describeChange(profile: Profile, turnsOff: boolean) {
 export function planUsers(cluster: ClusterView): Action[] {
   const [first] = cluster.hosts;
   const change = findChange(cluster);
-  if (change === undefined || first === undefined) return [];
+  if (!change?.steps.length || first === undefined) return [];
   const isPaused = pausesUsers(cluster);
   const pause =
     isPaused && change.turnsAuth !== 'off'
@@ -207,8 +213,8 @@ export const checkClientAccess: Check = (cluster) => {
             ],
     });
   // A "loss" is a warning that the user must accept. It is none for a new cluster, which has no clients yet, or for a
-  // restore, whose users are not known beforehand.
-  const isLoss = cluster.state !== 'new' && !isRestore(input);
+  // restore that keeps the limits.
+  const isLoss = isRestore(input) ? change.turnsAuth === 'on' : cluster.state !== 'new';
   const kubernetesWarning = warnOfKubernetes(profile, isLoss);
   // Authentication is on already, and only users or roles change.
   if (change.turnsAuth === undefined) return kubernetesWarning;

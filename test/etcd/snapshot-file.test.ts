@@ -74,30 +74,9 @@ describe('readSnapshotContent', () => {
   });
 });
 
-it.each([
-  ['that a replay switched on', [1], 'etcd-wizard', true],
-  ['that a replay switched off', [0], 'etcd-wizard', undefined],
-  ['of somebody else', [1], 'other', undefined],
-])('readSnapshotContent recognizes users %s', async (_, isOn, role, expected) => {
-  const bytes = writeDatabase({
-    auth: [
-      { key: 'authEnabled', value: Buffer.from(isOn) },
-      { key: 'authRevision', value: Buffer.from([1]) },
-    ],
-    authRoles: [
-      { key: 'root', value: '' },
-      { key: role, value: '' },
-    ],
-    members: [{ key: 'a', value: 'no JSON' }],
-    meta: [{ key: 'term', value: '' }],
-  });
-  expect(await readSnapshotContent(reading(bytes))).toEqual({
-    revision: 1,
-    compacted: 0,
-    members: [],
-    ...(expected && { limitsClients: true }),
-    ...(isOn[0] === 1 && { users: { users: {}, roles: { root: [], [role]: [] } } }),
-  });
+it('readSnapshotContent skips a member that it cannot read', async () => {
+  const bytes = writeDatabase({ members: [{ key: 'a', value: 'no JSON' }], meta: [{ key: 'term', value: '' }] });
+  expect(await readSnapshotContent(reading(bytes))).toEqual({ revision: 1, compacted: 0, members: [] });
 });
 
 it.each([

@@ -119,6 +119,7 @@ it('a role that the profile does not give is taken from a restricted user, but n
       method: 'UserRevokeRole',
       request: { 1: 'patroni', 2: 'admin' },
       command: 'etcdctl user revoke-role patroni admin',
+      words: ['user', 'revoke-role', 'patroni', 'admin'],
     },
   ]);
 });

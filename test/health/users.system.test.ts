@@ -64,7 +64,7 @@ describe.each(versions)('the users of etcd %s', (version) => {
       ['RoleAdd', { 1: 'mine' }],
       ['UserGrantRole', { 1: 'by-hand', 2: 'mine' }],
     ] as const)
-      await changeUsers(root, { method, request, command: '' });
+      await changeUsers(root, { method, request, command: '', words: [] });
     expect(await converge([...FULL, READER, PATRONI])).toBeGreaterThan(10);
     expect(await converge([...FULL, READER, PATRONI])).toBe(0);
 

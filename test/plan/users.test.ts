@@ -2,11 +2,8 @@
 import { describe, expect, it } from 'vitest';
 import type { EtcdUsers } from '../../src/etcd/users.ts';
 import { planClient } from '../../src/features/handoff/plan-client.ts';
-import { createRestore } from '../../src/features/snapshots/restore/operation.ts';
 import { planCluster } from '../../src/plan/plan.ts';
 import { parseProfile } from '../../src/profile/parse.ts';
-import { planOperation, stopAll } from '../features/plans.ts';
-import { RESTORE } from '../features/snapshots/restore/request.ts';
 import { brief, carryOut, healthyWorld, newWorld, observe, type World } from './fixtures.ts';
 
 const access = [{ prefix: '/service/', may: 'write' }];
@@ -220,40 +217,6 @@ describe('open watches', () => {
     expect(actions.map(({ kind }) => kind)).toEqual(['users', 'restart', 'restart', 'restart']);
     expect(actions[1]?.round).toBeGreaterThan(actions[0]?.round ?? Number.NaN);
     expect(actions.at(-1)?.host).toBe(world.input.observed?.leader);
-  });
-
-  it.each([
-    ['no limits', undefined, 3],
-    ['wider limits', reads('/'), 3],
-    ['the same limits', APP, 0],
-    ['narrower limits', reads('/service/a/'), 0],
-  ])('after the restore of a snapshot with %s', (_, saved, restarts) => {
-    const users = saved && createLimitedWorld(saved).input.observed?.users;
-    const plan = planOperation(createLimitedWorld(APP), createRestore({ ...RESTORE, users, isConfirmed: true }));
-    const kinds = plan.actions.map(({ kind }) => kind);
-    expect(kinds.slice(kinds.indexOf('users'))).toEqual(['users', ...Array(restarts).fill('restart')]);
-    expect(plan.findings.some(({ id }) => id === 'limits-lapse')).toBe(restarts > 0);
-  });
-
-  it('cause no further restart if an interrupted restore has set the users', () => {
-    const world = createLimitedWorld(APP);
-    const { token } = planCluster(world.input).resolved;
-    const plan = planOperation(world, createRestore({ ...RESTORE, token, isConfirmed: true }));
-    expect(plan.actions.map(({ kind }) => kind)).toEqual(['users']);
-  });
-
-  it.each([
-    ['no limits', undefined, true],
-    ['the same limits', APP, false],
-  ])('follow a snapshot with %s if a restore was interrupted before the start', (_, saved, isWider) => {
-    const world = createLimitedWorld(APP);
-    const { token } = planCluster(world.input).resolved;
-    const users = saved && world.input.observed?.users;
-    stopAll(world);
-    world.input.observed = undefined;
-    const { actions, findings } = planOperation(world, createRestore({ ...RESTORE, token, users }));
-    expect(actions.some(({ id }) => id.endsWith(':watches'))).toBe(isWider);
-    expect(findings.some(({ id }) => id === 'limits-lapse')).toBe(isWider);
   });
 
   it('cause no restart in a run that keeps the users', () => {

@@ -17,6 +17,7 @@ export async function runScript(
   {
     args = [],
     input,
+    onData,
     timeoutMs = 60_000,
     step,
     code = 'remote',
@@ -27,6 +28,8 @@ export async function runScript(
   }: {
     args?: readonly string[];
     input?: ExecInput;
+    /** Gets standard output, which is then neither logged nor shown in an error. */
+    onData?: (bytes: Buffer) => void;
     timeoutMs?: number;
     /** Names the step in logs and errors. */
     step: string;
@@ -46,13 +49,14 @@ export async function runScript(
   const result = await getTransport(context, host).exec(script, {
     args,
     input,
+    onData,
     // An embedded cluster runs on this computer, as the user.
     privileged: context.embedded === undefined,
     timeoutMs,
     signal: context.signal,
     label: step,
     onLine: (line, stream) => {
-      if (isProgress?.(line)) return;
+      if (isProgress?.(line) || (onData && stream === 'stdout')) return;
       // Package managers redraw their progress on one line. As on a terminal, only its last state is shown.
       const text = line.trimEnd();
       context.emit({ type: 'log', host, stream, line: text.slice(text.lastIndexOf('\r') + 1) });

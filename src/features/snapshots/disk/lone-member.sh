@@ -1,9 +1,9 @@
-## Functions for read-disk.sh that run etcd on a copy of a member's data, in the subfolder `box` of the current folder.
+## Functions that run etcd on a copy of a member's data, in the subfolder `box` of the current folder.
 ## With --force-new-cluster, etcd applies every entry that its log marks as committed, and needs no other member. It has no
 ## network, and only root of this machine can reach it.
 ##
 ## It needs `fail MESSAGE`, and `enter` of enter.sh, which changes to a folder without following other accounts' links.
-## find-tools.sh sets `etcd` and `etcdctl`, and has `give`, which hands files to the account that runs them.
+## find-tools.sh sets `etcd`, `etcdctl` and `restore`, and has `give`, which hands files to the account that runs them.
 ## read-login.sh sets `certificate` and `key`: one pair that serves as the server's, the client's and the CA's.
 ## `member` is the process ID of the temporary etcd while it runs.
 member=
@@ -29,6 +29,12 @@ copy_log() { ! has_log "$1" || (enter "$1" >&2 && set +f && tar -cf - ./*.wal) |
 ## temporary etcd. `client:1` and `peer:1` are the names of Unix sockets in `box`.
 within() { (cd box && plain "$@"); }
 ask() { within "$etcdctl" --endpoints unixs://client:1 --cert root.pem --key root-key.pem --insecure-skip-tls-verify "$@"; }
+
+# restore_database: makes the data, with a new log, from the bare database box/file.db.
+restore_database() {
+  within "$restore" snapshot restore file.db --skip-hash-check --data-dir data --initial-cluster default=unix://peer:1 \
+    --initial-advertise-peer-urls unix://peer:1 >log 2>&1
+}
 
 # explain_exit: prints why etcd has ended, from its exit status $1 and its output.
 explain_exit() {

@@ -35,9 +35,7 @@ drop_log() {
   stop_member KILL
   log_problem=$problem
   # etcd 3.4 does not replace the socket of a killed member.
-  within sh -c 'mv data/member/snap/db file.db && rm -rf data client:1 peer:1' &&
-    within "$restore" snapshot restore file.db --skip-hash-check --data-dir data --initial-cluster default=unix://peer:1 \
-      --initial-advertise-peer-urls unix://peer:1 >log 2>&1
+  within sh -c 'mv data/member/snap/db file.db && rm -rf data client:1 peer:1' && restore_database
 }
 cd /
 [ -n "$uploaded" ] || [ -f "$data/member/snap/db" ] || exit 72

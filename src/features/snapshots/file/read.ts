@@ -65,11 +65,13 @@ export function explainSnapshotError(path: string, thrown: unknown): WizardError
 }
 
 /** @throws BoltError */
-export async function readFileContent(file: DataFile): Promise<SnapshotContent> {
+export const readFileContent = (file: DataFile): Promise<SnapshotContent> => withReader(file, readSnapshotContent);
+
+export async function withReader<T>(file: DataFile, work: (read: ReadAt) => Promise<T>): Promise<T> {
   const { handle, close } = await openData(file);
   const read: ReadAt = async (position, length) => {
     const { buffer, bytesRead } = await handle.read({ buffer: Buffer.alloc(length), position });
     return buffer.subarray(0, bytesRead);
   };
-  return readSnapshotContent(read).finally(close);
+  return work(read).finally(close);
 }

@@ -1,12 +1,9 @@
 /**
- * The engine operation that restores a snapshot: which profile edits it applies, its two steps on the hosts, and the record by
+ * The engine operation that restores a snapshot: which profile edits it applies, its steps on the hosts, and the record by
  * which an interrupted restore is resumed. plan.ts arranges the steps.
  */
 
-import { posix } from 'node:path';
 import { t } from '../../../base/language.ts';
-import { quote } from '../../../base/quote.ts';
-import { getTransport } from '../../../engine/apply/context.ts';
 import { MOVE_MS } from '../../../engine/apply/host-actions.ts';
 import { runScript } from '../../../engine/apply/run-script.ts';
 import type { ApplyContext, ConvergeOptions, Operation } from '../../../engine/options.ts';
@@ -17,27 +14,31 @@ import type { ActionOf, Plan } from '../../../plan/types.ts';
 import type { Difference } from '../../../profile/differences.ts';
 import { parseImageVersion } from '../../../profile/names.ts';
 import { isAddress, isDataFolder, ownFields } from '../../../profile/owned-fields.ts';
-import { getLayout } from '../../../runtimes/index.ts';
-import { getEtcdImage } from '../../../runtimes/static-pod/manifest.ts';
 import { forgetHighestRevision } from '../../../state/highest-revision.ts';
 import { forgetImportedKey } from '../../../state/kits.ts';
 import { recordLostHosts } from '../../../state/lost-hosts.ts';
 import { formatBytes } from '../../../terminal/units.ts';
 import type { ProgramKeys } from '../../handoff/connect/program.ts';
 import type { SnapshotFile } from '../file/read.ts';
+import { explainFailure, locateTools } from './host-script.ts';
 import PLACE_DATA from './place-data.sh';
 import { planRestore, type RestoreInput } from './plan.ts';
-import { readUpload, type Upload } from './programs.ts';
+import { readUpload, type Upload, withUsers } from './programs.ts';
 import RESTORE_DATA from './restore-data.sh';
+import { setSnapshotUsers } from './set-users.ts';
 
 /** A restore whose snapshot file has passed its checks. */
 export interface RestoreRequest extends RestoreInput, RestoreRecord, Upload {
+  /** The SHA-256 of the upload while it has the snapshot's own users. */
+  uploadChecksum: string;
   programKeys?: ProgramKeys;
   /** The hexadecimal IDs of the members in the snapshot. */
   memberIds: string[];
   /** The versions of etcd that the hosts ran last. */
   versions?: string[];
 }
+
+type CheckedUpload = Upload & Pick<SnapshotFile, 'checksum'>;
 
 /** etcd raises its alarm before the database has quite reached the quota. */
 const NEARLY_FULL = 0.9;
@@ -75,13 +76,7 @@ export const createRestore = (restore: RestoreRequest): Operation => ({
     changesUser(edit) ||
     isNeededQuota(edit, restore.bytes) ||
     isSameRelease(edit, restore),
-  allowed: {
-    newToken: restore.token,
-    // If the snapshot has etcd users that limit clients and the profile has no such limits, they are removed.
-    restoresLimitedUsers: restore.limitsClients,
-    restoredUsers: restore.users,
-    takeOverCommand: restore.command,
-  },
+  allowed: { newToken: restore.token, takeOverCommand: restore.command },
   // `saveRestore` tracks the progress, so the journal of unfinished operations gets no entry.
   skipsJournal: true,
   // The client programs check the restore against their keys in the snapshot.
@@ -92,10 +87,7 @@ export const createRestore = (restore: RestoreRequest): Operation => ({
     return createRestore(restore);
   },
   plan: planRestore(restore),
-  steps: {
-    'snapshot-restore': (context, action) => restoreData(context, action, restore),
-    'snapshot-place': placeData,
-  },
+  steps: createSteps(restore),
   listScripts: ({ kind }) => (kind === 'snapshot-place' ? [{ script: PLACE_DATA }] : []),
   begin: ({ state }) => state.saveRestore(restore),
   async beforeRound(context, round) {
@@ -110,10 +102,22 @@ export const createRestore = (restore: RestoreRequest): Operation => ({
   headline: () => describeRestored(restore),
 });
 
+function createSteps(restore: RestoreRequest): NonNullable<Operation['steps']> {
+  let changedUpload: CheckedUpload | undefined;
+  return {
+    async 'snapshot-users'(context, action) {
+      changedUpload = await withUsers(restore, await setSnapshotUsers(context, action, restore.users), context.signal);
+    },
+    'snapshot-restore': (context, action) =>
+      restoreData(context, action, changedUpload ?? { ...restore, checksum: restore.uploadChecksum }),
+    'snapshot-place': placeData,
+  };
+}
+
 const describeRestored = ({ revision, at }: RestoreRequest): string =>
   t`The data was restored to revision ${revision}${at === undefined ? '' : `, ${formatMoment(new Date(at))}`}.`;
 
-/** Records the restore as finished once all members run with the new data. A replay can redo the later steps (users, timers). */
+/** Records the restore as finished once all members run with the new data. A replay can redo the later steps, such as timers. */
 async function commit(
   { state, record }: Pick<ConvergeOptions, 'state' | 'record'>,
   { resolved }: Plan,
@@ -134,19 +138,10 @@ async function commit(
 /** Long enough to write gigabytes to a Pi's SD card. */
 const RESTORE_MS = 3 * 60 * 60_000;
 
-/** Turns the script's line `@! REASON` into a sentence. */
-const explain = (output: string): string | undefined => {
-  const reason = /^@! (.*)$/m.exec(output)?.[1];
-  const isFull = /no space left/i.test(output);
-  // Capitalizes the reason, unless it begins with "etcd".
-  const sentence = reason?.replace(/^(?!etcd\b)./, (first) => first.toUpperCase());
-  return sentence && `${sentence}${isFull ? t`: its disk is full` : ''}.`;
-};
-
 async function restoreData(
   context: ApplyContext,
   { host, folder, flags, token }: ActionOf<'snapshot-restore'>,
-  upload: Upload & Pick<SnapshotFile, 'checksum'>,
+  upload: CheckedUpload,
 ): Promise<void> {
   const { bytes, checksum } = upload;
   let reportedBytes = 0;
@@ -156,21 +151,14 @@ async function restoreData(
     reportedBytes = sent;
     context.emit({ type: 'waiting', host, reason: t`${formatBytes(sent)} of ${formatBytes(bytes)} sent` });
   };
-  const { init } = getTransport(context, host);
-  const { dataDir, kind } = getLayout(context.profile, { name: host, init });
-  const { image = getEtcdImage(context.plan.resolved.versions[host] ?? ''), program } = context.profile.etcd;
-  // Tells find-tools.sh where the member's own etcd is.
-  const source =
-    kind === 'static-pod'
-      ? `only_pod=yes profile_image=${quote(image)}`
-      : `programs=${quote(program ? posix.dirname(program) : '')}`;
-  await runScript(context, host, `${source}\n${RESTORE_DATA}`, {
+  const { dataDir, variables } = locateTools(context, host);
+  await runScript(context, host, `${variables}\n${RESTORE_DATA}`, {
     args: [folder, token, checksum, String(Math.ceil(bytes / 1024)), dataDir, ...flags],
     input: () => readUpload(upload, report),
     timeoutMs: RESTORE_MS,
     step: t`restore the snapshot`,
     what: t`the new data could not be created. The current data is untouched`,
-    explain,
+    explain: explainFailure,
   });
 }
 
@@ -183,5 +171,5 @@ const placeData = (
     timeoutMs: MOVE_MS,
     step: t`swap in the new data`,
     what: t`the new data could not be moved to ${dataDir}`,
-    explain,
+    explain: explainFailure,
   });

@@ -13,15 +13,15 @@ import { quoteAll } from '../../../base/quote.ts';
 import { formatRetry } from '../../../base/suggested-command.ts';
 import { getQuorum, listMembers } from '../../../etcd/members.ts';
 import { formatMoment } from '../../../etcd/snapshot-file.ts';
-import type { EtcdUsers } from '../../../etcd/users.ts';
+import type { StoredUsers } from '../../../etcd/stored-users.ts';
 import { canBumpRevision } from '../../../etcd/versions.ts';
 import { planAction } from '../../../plan/action.ts';
 import type { RescueRecord } from '../../../plan/controller-state.ts';
 import type { RestorePoint } from '../../../plan/data-losses.ts';
 import { type Findings, note, stop, warn } from '../../../plan/finding.ts';
-import { warnOfWiderRights } from '../../../plan/open-watches.ts';
 import type { OperationPlan } from '../../../plan/operation.ts';
 import { planRequests } from '../../../plan/plan-requests.ts';
+import { toRound } from '../../../plan/rounds.ts';
 import type { Action, ActionKind } from '../../../plan/types.ts';
 import type { ClusterView, HostView } from '../../../plan/view.ts';
 import { getRestoredMark, getRestoreFolder } from '../../../runtimes/layout.ts';
@@ -29,6 +29,7 @@ import type { LostHost } from '../../../state/lost-hosts.ts';
 import { checkRevocations, type SnapshotRevocations } from './check-revocations.ts';
 import { checkStorageVersion } from './check-version.ts';
 import { noteControlPlane } from './control-plane.ts';
+import { planSnapshotUsers } from './users.ts';
 
 /** Steps that run before the members stop. They leave a running member alone, and provide etcd's tools for the restore. */
 const BEFORE_STOP: readonly ActionKind[] = ['install-package', 'send-archive', 'switch-etcd', 'ensure-user'];
@@ -48,10 +49,8 @@ export interface RestoreInput {
   revisionBump?: number;
   /** What the restore means for the programs that have data in the snapshot. */
   programFindings?: Findings;
-  /** The snapshot contains etcd users that limit clients. */
-  limitsClients?: true;
-  /** etcd's users in the snapshot. Absent if its authentication is off. */
-  users?: EtcdUsers | undefined;
+  /** etcd's users in the snapshot. */
+  users: StoredUsers;
   /** Absent before etcd 3.6. */
   storageVersion?: string;
   /** The certificate revocations that the snapshot lists. Absent if the user chose to skip them. */
@@ -79,7 +78,6 @@ export const planRestore = (restore: RestoreInput): OperationPlan => ({
     describeRestore(cluster, restore),
     noteControlPlane(cluster, restore),
     warnOfSecondCluster(restore),
-    warnOfWiderRights(cluster),
     warnOfSignatures(cluster, restore),
     restore.revocations && checkRevocations(cluster, restore.revocations, restore.command),
   ],
@@ -91,10 +89,15 @@ function arrange(cluster: ClusterView, restore: RestoreInput, actions: Action[])
   const isBeforeStop = ({ kind }: Action) => BEFORE_STOP.includes(kind);
   // A restore treats every member as a newcomer, except those that an interrupted run has finished.
   const replacedHosts = cluster.hosts.filter(({ getsNewData }) => getsNewData);
+  const uploads = replacedHosts.flatMap((view) => planUploadAndRestore(cluster, view, restore));
+  const firstHost = replacedHosts.find(({ name }) => name === uploads[0]?.host);
+  const users = firstHost ? planSnapshotUsers(cluster.input.profile, restore.users, firstHost) : [];
   return [
     // Round 0 ends before any other action begins: their default round is 1.
     ...actions.filter(isBeforeStop).map((action) => ({ ...action, round: 0 })),
-    ...replacedHosts.flatMap((view) => planUploadAndRestore(cluster, view, restore)),
+    ...users,
+    // Every upload has the changed users, so it waits for them.
+    ...(users.length > 0 ? toRound(0.5, uploads) : uploads),
     ...actions.flatMap((action) => {
       if (isBeforeStop(action)) return [];
       const view = replacedHosts.find(({ name }) => name === action.host);

@@ -9,11 +9,14 @@
  */
 import { createHash } from 'node:crypto';
 import { t } from '../../../base/language.ts';
+import { BoltFile } from '../../../etcd/bolt.ts';
+import { type BoltPatch, replaceBuckets } from '../../../etcd/bolt-write.ts';
 import { CHECKSUM_BYTES } from '../../../etcd/snapshot-file.ts';
+import { parseUsers, readStoredUsers, type StoredUsers } from '../../../etcd/stored-users.ts';
 import { type Findings, note } from '../../../plan/finding.ts';
 import type { ProgramKeys } from '../../handoff/connect/program.ts';
-import { type DataFile, readFileParts } from '../file/data-file.ts';
-import type { SnapshotFile } from '../file/read.ts';
+import { type DataFile, getOrigin, readFileParts } from '../file/data-file.ts';
+import { explainSnapshotError, type SnapshotFile, withReader } from '../file/read.ts';
 import { isProgramKey, PROGRAM_DATA, readProgramKeys } from '../keys/program-keys.ts';
 import { SnapshotKeys } from '../keys/snapshot-keys.ts';
 
@@ -22,11 +25,14 @@ export interface Upload {
   bytes: number;
   /** Positions of the slashes to replace, in ascending order. */
   renames?: readonly number[];
+  /** Replaces the snapshot's users. */
+  patch?: BoltPatch;
 }
 
 interface PreparedSnapshot extends Pick<Upload, 'renames'> {
   /** The SHA-256 of the uploaded copy, which differs from the file's if keys are renamed. */
   checksum: string;
+  users: StoredUsers;
   programKeys: ProgramKeys;
   programFindings: Findings;
 }
@@ -53,6 +59,7 @@ export async function prepareSnapshot(
     return {
       renames,
       checksum: renames.length > 0 ? await computeChecksum({ ...file, renames }, signal) : file.checksum,
+      users: await readUsers(file.data),
       programKeys: keys,
       programFindings: [
         PROGRAM_DATA.map((data) => data.describeRestore?.(keys)),
@@ -64,24 +71,43 @@ export async function prepareSnapshot(
   }
 }
 
+async function readUsers(data: DataFile): Promise<StoredUsers> {
+  try {
+    const users = await withReader(data, async (read) => readStoredUsers(await BoltFile.open(read)));
+    // Damaged users are reported here, not by the plan.
+    parseUsers(users);
+    return users;
+  } catch (thrown) {
+    throw explainSnapshotError(getOrigin(data), thrown);
+  }
+}
+
+/** The same upload with other users, and its SHA-256. */
+export async function withUsers(upload: Upload, users: StoredUsers, signal: AbortSignal) {
+  const patch = await withReader(upload.data, async (read) => replaceBuckets(await BoltFile.open(read), users));
+  return { ...upload, patch, checksum: await computeChecksum({ ...upload, patch }, signal) };
+}
+
 async function computeChecksum(upload: Upload, signal: AbortSignal): Promise<string> {
   const hash = createHash('sha256');
   for await (const part of readUpload(upload, () => signal.throwIfAborted())) hash.update(part);
   return hash.digest('hex');
 }
 
-/** Streams the snapshot with its stale keys renamed, and with a new checksum at its end. The file itself is not changed. */
+/** Streams the snapshot with its stale keys renamed, its patch, and a new checksum at its end. The file itself is not changed. */
 export async function* readUpload(
-  { data, bytes, renames = [] }: Upload,
+  { data, bytes, renames = [], patch }: Upload,
   report: (sent: number) => void,
 ): AsyncGenerator<Buffer, void> {
-  if (renames.length === 0) return yield* readFileParts(data, report);
+  if (renames.length === 0 && !patch) return yield* readFileParts(data, report);
+  // The old checksum at the end of the file is cut off.
+  const keptBytes = patch?.tailOffset ?? bytes - CHECKSUM_BYTES;
   const hash = createHash('sha256');
   let start = 0;
   let nextRename = 0;
   for await (const chunk of readFileParts(data, report)) {
-    // The old checksum at the end of the file is cut off.
-    const part = chunk.subarray(0, bytes - CHECKSUM_BYTES - start);
+    const part = chunk.subarray(0, keptBytes - start);
+    patch?.head.subarray(start).copy(part);
     const end = start + part.length;
     // Applies the renames that fall into this part of the file.
     while ((renames[nextRename] ?? end) < end) {
@@ -91,6 +117,10 @@ export async function* readUpload(
     hash.update(part);
     start = end;
     if (part.length > 0) yield part;
+  }
+  if (patch) {
+    hash.update(patch.tail);
+    yield patch.tail;
   }
   yield hash.digest();
 }

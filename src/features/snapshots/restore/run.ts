@@ -47,6 +47,7 @@ import { createRestore, type RestoreRequest } from './operation.ts';
 import { prepareSnapshot } from './programs.ts';
 import { chooseRevisionBump } from './revision-bump.ts';
 import { readRevocations } from './revocations.ts';
+import { identifyData } from './users.ts';
 
 export interface RestoreOptions extends CopyReadOptions, RestoreConsents {
   dryRun?: boolean;
@@ -175,9 +176,10 @@ export async function prepareRestore(
   const checkedFile = await openSnapshot(io, loaded, reference, file, options, inspectSnapshotFile);
   const { command, snapshot, state, known } = checkedFile;
   const prepared = await prepareSnapshot({ ...snapshot, data: file }, io.signal);
-  // `known.restore` is this computer's note of an unfinished restore. If etcd-wizard 1.1.0 wrote it and the preparation renames
-  // keys, the checksums differ. The restore then starts over, which is safe.
-  const begun = known.restore?.checksum === prepared.checksum ? known.restore : undefined;
+  const checksum = identifyData(prepared.checksum, profile, prepared.users);
+  // `known.restore` is this computer's note of an unfinished restore. If an earlier release began it with other data, or the
+  // profile's clients have changed since, the checksums differ. The restore then starts over, which is safe.
+  const begun = known.restore?.checksum === checksum ? known.restore : undefined;
   const live = begun?.revisionBump === undefined ? await readLiveCluster(profile, state) : undefined;
   const interrupted = begun && canContinue(begun, live) ? begun : undefined;
   const point = toRestorePoint(snapshot);
@@ -191,6 +193,8 @@ export async function prepareRestore(
     memberIds: snapshot.members.map(({ id }) => id),
     versions: Object.values(known.resolved?.versions ?? {}),
     ...prepared,
+    uploadChecksum: prepared.checksum,
+    checksum,
     revision: snapshot.revision,
     point,
     revisionBump: interrupted ? interrupted.revisionBump : chooseRevisionBump(revisions, Date.now()),
@@ -199,8 +203,6 @@ export async function prepareRestore(
     token: interrupted?.token ?? createToken(profile),
     begunAt: interrupted?.begunAt ?? Date.now(),
     ...(!options.skipRevocations && { revocations: await readRevocations(file, known, io.signal) }),
-    ...(snapshot.limitsClients && { limitsClients: true }),
-    users: snapshot.users,
     // An interrupted restore, of any snapshot, may have begun to swap the data and moved it aside.
     ...(known.restore?.exchanges && { exchanges: true }),
     // The members in another cluster's snapshot are not former members of this one.

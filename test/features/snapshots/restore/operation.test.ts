@@ -26,7 +26,7 @@ async function restore(transport: Transport, bytes = 0): Promise<string[]> {
     emit: (event) => void (event.type === 'waiting' && reasons.push(event.reason)),
     signal: new AbortController().signal,
   };
-  const { steps } = createRestore({ ...RESTORE, data: path, bytes, checksum: 'abc' });
+  const { steps } = createRestore({ ...RESTORE, data: path, bytes, uploadChecksum: 'abc' });
   const action = { host: 'pi1', folder: '/var/lib/new', token: 'homelab-restored', flags: ['--name=pi1'] };
   await steps?.['snapshot-restore']?.(context as ApplyContext, action as never);
   return reasons;

@@ -4,6 +4,8 @@ export const RESTORE: RestoreRequest = {
   data: '/homelab.db',
   bytes: 1,
   checksum: '',
+  uploadChecksum: '',
+  users: { auth: [], authUsers: [], authRoles: [] },
   memberIds: [],
   begunAt: 0,
   file: 'homelab.db',
