@@ -85,7 +85,7 @@ describe('a replay gives the services of 1.7.0 the start check', () => {
     const world = mountData(newWorld(), '/var/lib/etcd');
     const facts = factsOf(world, 'pi3');
     facts.init = init;
-    const plan = planCluster({ ...world.input, postponesRevocationList: true });
+    const plan = planCluster({ ...world.input, postponesRevocationRestarts: true });
     carryOut(world, plan, plan.actions);
     world.input.state.bootstrappedAt = world.input.now;
     observe(world);
