@@ -2,16 +2,22 @@
  * Names that a port requires in client certificates (`ca.allowedNames`). On a running cluster certificates and flags cannot change
  * in one run: a member restarted with the flag refuses every member whose certificate lacks the name, and the cluster loses its
  * quorum. So a new name goes into the certificates first and into the flag with the next run. Removal goes the other way round.
+ * Only the name that comes with the first limit gets a second round of the same run (peer-port.ts).
  */
 
 import { uniq } from 'es-toolkit/array/uniq';
 import { t } from '../base/language.ts';
 import { ALLOWED_NAME_FLAGS, toVariableName } from '../etcd/setting.ts';
+import { findFlagProblem } from '../etcd/versions.ts';
+import { findYamlProblem } from '../etcd/yaml.ts';
+import { MEMBER_NAME, needsMemberName } from '../profile/client-access.ts';
 import { listConsumerKinds } from '../profile/consumers.ts';
 import type { Profile } from '../profile/schema.ts';
 import type { AllowedNames } from '../runtimes/settings.ts';
-import { isRenewal, isRepair, isRestore, skipsUnrelatedWork } from './allowed.ts';
+import { isTrustUpdateOnly } from './adopted.ts';
+import { isRenewal, isRepair, isRestore, isUpgrade, skipsUnrelatedWork } from './allowed.ts';
 import { type Findings, stop, warn } from './finding.ts';
+import { canSign } from './rotation.ts';
 import { type ClusterView, type HostView, inspectFile, tryInspect } from './view.ts';
 
 /** A port that can require a name in the certificates of those who connect to it. */
@@ -19,10 +25,17 @@ export type GuardedPort = keyof typeof ALLOWED_NAME_FLAGS;
 export const GUARDED_PORTS: readonly GuardedPort[] = ['client', 'peer'];
 
 /** The name that the running process requires, else the one in the member's configuration. */
-function getEffectiveName({ process, configuredVariables }: HostView, port: GuardedPort): string | undefined {
+export function getEffectiveName({ process, configuredVariables }: HostView, port: GuardedPort): string | undefined {
   const variable = toVariableName(ALLOWED_NAME_FLAGS[port]);
   return process?.environment[variable] ?? configuredVariables?.[variable];
 }
+
+/** The member as it is once it requires this name on the peer port. */
+export const withPeerName = (view: HostView, name: string): HostView => ({
+  ...view,
+  process: undefined,
+  configuredVariables: { ...view.configuredVariables, [toVariableName(ALLOWED_NAME_FLAGS.peer)]: name },
+});
 
 const listRunning = ({ state, hosts }: Pick<ClusterView, 'state' | 'hosts'>): HostView[] =>
   state === 'running' ? hosts.filter(({ hasStarted }) => hasStarted) : [];
@@ -42,7 +55,40 @@ export function getAllowedNames(cluster: ClusterView, view: HostView): AllowedNa
   const ports = GUARDED_PORTS.filter(
     (port) => !delayedPorts.includes(port) || getEffectiveName(view, port) === allowedNames[port],
   );
-  return Object.fromEntries(ports.map((port) => [port, allowedNames[port]]));
+  return {
+    ...Object.fromEntries(ports.map((port) => [port, allowedNames[port]])),
+    ...(requiresMemberName(cluster, view) && { peer: MEMBER_NAME }),
+  };
+}
+
+/** Guard: with one CA for both ports, limited clients stay off the peer port, and no member is locked out for that. */
+function requiresMemberName(cluster: ClusterView, view: HostView): boolean {
+  const { profile, keepsUsers = false } = cluster.input;
+  const isInEffect = (each: HostView) => getEffectiveName(each, 'peer') === MEMBER_NAME;
+  // A run that keeps etcd's users may keep limits that this computer's profile lacks.
+  if (!needsMemberName(profile)) return keepsUsers && profile.ca.allowedNames.peer === undefined && isInEffect(view);
+  if (!canCheckPeerName(view)) return false;
+  if (isInEffect(view)) return true;
+  // A host that joins then does as the other members do.
+  if (postponesMemberName(cluster)) return cluster.hosts.filter(({ hasStarted }) => hasStarted).every(isInEffect);
+  return canRequireName(cluster, 'peer', MEMBER_NAME);
+}
+
+/** Whether the run leaves that to a replay: it may have a member down, or cannot give every certificate the name. */
+export function postponesMemberName(cluster: ClusterView): boolean {
+  const { input, hosts } = cluster;
+  const isMaintenance = isRenewal(input) || isRepair(input) || isUpgrade(input) || skipsUnrelatedWork(input);
+  const keepsCertificates = !canSign(input.state) || hosts.some((view) => isTrustUpdateOnly(cluster, view));
+  return isMaintenance || keepsCertificates || input.keepsUsers === true;
+}
+
+/** False for a control plane, whose manifest is kubeadm's, and for an etcd that lacks the setting. */
+export function canCheckPeerName({ isControlPlane, layout, version }: HostView): boolean {
+  const flag = ALLOWED_NAME_FLAGS.peer;
+  if (isControlPlane) return false;
+  if (version === undefined) return true;
+  const isUnreadByOpenRc = layout.kind === 'openrc' && findYamlProblem(flag, MEMBER_NAME, version) !== undefined;
+  return findFlagProblem(flag, version) === undefined && !isUnreadByOpenRc;
 }
 
 /** The ports that cannot require the profile's name yet, and get their flag with the next run. */

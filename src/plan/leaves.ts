@@ -7,7 +7,7 @@ import { t } from '../base/language.ts';
 import { countDaysLeft, getLifeShare, getValidity } from '../pki/expiry.ts';
 import { normalizeIp } from '../pki/ip.ts';
 import type { CertificateInfo, LeafSpec } from '../pki/types.ts';
-import { hasLimitedClients } from '../profile/client-access.ts';
+import { hasLimitedClients, MEMBER_NAME, needsMemberName } from '../profile/client-access.ts';
 import { usesKubeadmLayout } from '../profile/kubeadm.ts';
 import { isDnsName } from '../profile/names.ts';
 import type { KeyAlgorithm, Profile } from '../profile/schema.ts';
@@ -32,7 +32,7 @@ export function listLeafSpecs(
   keyAlgorithms: Readonly<Record<string, KeyAlgorithm>> = {},
   effectiveNames: Readonly<Record<'client' | 'peer', readonly string[]>> = { client: [], peer: [] },
 ): LeafSpec[] {
-  const { allowedNames } = profile.ca;
+  const allowedNames = { ...profile.ca.allowedNames, ...(needsMemberName(profile) && { peer: MEMBER_NAME }) };
   // A port may accept only certificates with a certain name: the profile's, and any that a running member still
   // requires.
   const requiredNames = (port: 'client' | 'peer') => [
@@ -160,7 +160,10 @@ export function findLeafProblems(
   const names = compareNames(spec.dnsNames, info.dnsNames, (name) => name.toLowerCase());
   const addresses = compareNames(spec.ipAddresses, info.ipAddresses, normalizeIp);
   const commonName = spec.anonymous ? undefined : spec.commonName;
-  const extraNames = toleratedAdditions === true ? [] : [...addresses.extra, ...names.extra];
+  // Lifting the last limit needs no new signatures.
+  const isLeftOver = (name: string) => spec.role === 'peer' && name === MEMBER_NAME;
+  const extraNames =
+    toleratedAdditions === true ? [] : [...addresses.extra, ...names.extra.filter((name) => !isLeftOver(name))];
   // etcd identifies clients by their common name. An external CA may change a peer's, and a server's matters only if
   // an etcd user has it (`lendsRights`).
   const mayDiffer = spec.role === 'server' || (spec.role === 'peer' && toleratedAdditions !== false);

@@ -8,7 +8,7 @@ import { planAction } from './action.ts';
 import { isRenewal, skipsUnrelatedWork } from './allowed.ts';
 import { findRecord } from './applied/record.ts';
 import { hasOldTrust } from './file-changes.ts';
-import { getRound, isStart } from './rounds.ts';
+import { getRound, isStart, RESTARTS_AFTER_USERS } from './rounds.ts';
 import type { Action } from './types.ts';
 import type { ClusterView, HostView } from './view.ts';
 
@@ -44,15 +44,17 @@ export function planWatchRestarts(cluster: ClusterView, views: readonly HostView
     hasOldTrust(cluster, view) &&
     !skipsUnrelatedWork(input) &&
     !actions.some((action) => isStart(action) && action.host === view.name);
-  return (change ? views : views.filter(isOverdue)).flatMap(({ name, runtime, layout }) =>
+  // A member that restarts after the change anyway needs no second restart.
+  const restartsLater = (view: HostView) =>
+    actions.some((action) => isStart(action) && action.host === view.name && getRound(action) === RESTARTS_AFTER_USERS);
+  return views.filter(change ? (view) => !restartsLater(view) : isOverdue).flatMap(({ name, runtime, layout }) =>
     planAction('restart', name, {
       id: `restart:${name}:watches`,
       title: t`restart the member`,
       why: t`A client loses read access, and only a restart ends its open watches.`,
       commands: runtime.listStartCommands(layout, true),
       wasRunning: true,
-      // A round of its own, before the next whole one.
-      ...(change && { round: getRound(change) + 0.5 }),
+      ...(change && { round: RESTARTS_AFTER_USERS }),
     }),
   );
 }

@@ -31,6 +31,7 @@ import { planWatchRestarts } from './open-watches.ts';
 import type { OperationPlan } from './operation.ts';
 import { withOutages } from './outage.ts';
 import { warnOfOverrides } from './overrides.ts';
+import { planPeerPort } from './peer-port.ts';
 import { notePeerTls, orderFirstRound, planSecondRound } from './peer-tls.ts';
 import { noteWaiting, planRequests, type RequestPlan } from './plan-requests.ts';
 import { preflight } from './preflight/index.ts';
@@ -138,7 +139,7 @@ function planSteps(
     ...orderFirstRound(cluster, orderedHosts).filter(createHostFilter(cluster)).flatMap(planHost),
     // No member listens with TLS before all can dial with it.
     ...(awaitedCertificates ? [] : planSecondRound(cluster, orderedHosts)),
-    ...(awaitedCertificates || isRenewal(input) ? [] : planUsers(cluster)),
+    ...(awaitedCertificates || isRenewal(input) ? [] : [...planUsers(cluster), ...planPeerPort(cluster, orderedHosts)]),
   ];
 }
 

@@ -11,6 +11,9 @@ export const isStart = (action: Action): action is StartAction => action.kind ==
 
 export const isReboot = (action: Action): boolean => isStart(action) && action.reboot !== undefined;
 
+/** The round of restarts that follows a change of etcd's users in round 3. */
+export const RESTARTS_AFTER_USERS = 3.5;
+
 export const getRound = ({ round = 1 }: Action): number => round;
 
 export const toRound = (round: number, actions: readonly Action[]): Action[] =>

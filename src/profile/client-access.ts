@@ -1,7 +1,7 @@
 /** Which clients have full access, and which are limited by the profile. */
 import { t } from '../base/language.ts';
 import { usesKubeadmLayout } from './kubeadm.ts';
-import type { Parsed, ProfileFile, ReportProblem } from './schema.ts';
+import type { Parsed, Profile, ProfileFile, ReportProblem } from './schema.ts';
 
 type Client = Parsed['certificates']['clients'][number];
 type Clients = { certificates: { clients: readonly Client[] } };
@@ -9,6 +9,16 @@ type Clients = { certificates: { clients: readonly Client[] } };
 /** Limited clients require etcd's authentication. */
 export const hasLimitedClients = ({ certificates: { clients } }: Clients): boolean =>
   clients.some(({ access }) => access !== undefined);
+
+/**
+ * A name that members' certificates have and clients' lack. kubeadm puts it into every peer certificate, and every CA
+ * already signs it for the server certificates.
+ */
+export const MEMBER_NAME = 'localhost';
+
+/** Whether the peer port has to require that name, because a limited client could pose as a member otherwise. */
+export const needsMemberName = (profile: Profile): boolean =>
+  profile.ca.peers === 'same' && profile.ca.allowedNames.peer === undefined && hasLimitedClients(profile);
 
 /** Clients whose certificate alone grants full access come first. */
 export const listClientsByRights = ({ certificates: { clients } }: Clients): Client[] => {

@@ -7,6 +7,7 @@ import { ALLOWED_NAME_FLAGS } from '../../etcd/setting.ts';
 import { findFlagProblem } from '../../etcd/versions.ts';
 import { SHORT_LIFE_DAYS } from '../../pki/expiry.ts';
 import { hasOwnAuthority, hasParentCa } from '../../profile/authority.ts';
+import { MEMBER_NAME } from '../../profile/client-access.ts';
 import type { Profile } from '../../profile/schema.ts';
 import { getRequiredDays } from '../../profile/validity.ts';
 import {
@@ -18,6 +19,7 @@ import {
 } from '../allowed-names.ts';
 import { type Findings, note, stop, warn } from '../finding.ts';
 import type { PlanInput } from '../input.ts';
+import { checkPeerPort } from '../peer-port.ts';
 import { formatVaultVariables } from '../vault-environment.ts';
 import { tryInspect } from '../view.ts';
 import type { Check } from './check.ts';
@@ -168,12 +170,13 @@ export const checkAllowedNames: Check = (cluster) => {
   const delayedPorts = listDelayedPorts(cluster);
   const effectiveNames = listEffectiveNames(cluster);
   // Names that the members still require, although the profile no longer does.
-  const droppedNames = GUARDED_PORTS.filter((port) => !guardedPorts.includes(port)).flatMap(
-    (port) => effectiveNames[port],
+  const droppedNames = GUARDED_PORTS.filter((port) => !guardedPorts.includes(port)).flatMap((port) =>
+    effectiveNames[port].filter((name) => port !== 'peer' || name !== MEMBER_NAME),
   );
   return [
     ...unknownFlags,
     checkPatroniLockout(cluster),
+    checkPeerPort(cluster),
     droppedNames.length > 0 &&
       warn('allowed-names-later', [], {
         isUnmet: true,

@@ -41,13 +41,9 @@ export const checkKubeadmLayout: Check = ({ input: { profile }, hosts }) => {
   const views = hosts.filter(({ layout }) => layout.naming === 'kubeadm');
   if (views.length === 0) return [];
   const usesSystemd = views.some(({ layout }) => layout.kind === 'systemd');
-  const peerPortAcceptsClients = profile.ca.peers === 'same' && profile.ca.allowedNames.peer === undefined;
   return note('kubeadm-layout', views, {
     what: t`The certificates use kubeadm’s layout in ${profile.certificates.directory}.`,
     why: [
-      ...(peerPortAcceptsClients
-        ? [t`This layout has one CA for clients and peers, so the peer port also accepts client certificates.`]
-        : []),
       t`A certificate and key cannot be swapped atomically in this layout, so members are stopped one at a time to replace them.`,
       ...(usesSystemd
         ? [
@@ -55,14 +51,6 @@ export const checkKubeadmLayout: Check = ({ input: { profile }, hosts }) => {
           ]
         : []),
     ].join(' '),
-    // `allowedNames.peer` is only advised, never set automatically: a certificate that kubeadm renews would lack that
-    // name, and its member would be locked out.
-    remedy: peerPortAcceptsClients
-      ? [
-          t`To allow only members on the peer port, set this under ca in the profile, unless kubeadm renews their certificates:`,
-          `allowedNames: { peer: members.${profile.name}.etcd }`,
-        ]
-      : [],
   });
 };
 

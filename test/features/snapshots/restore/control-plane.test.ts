@@ -150,3 +150,15 @@ it.each([true, false])('stops at the pod of another "kubeadm init" (control plan
   factsOf(world, 'pi2').files[path] = rootFile(path, fakeCa('client', 'kubernetes'));
   expect(stopsOf(restore(world))).toBe('other-control-plane pi2');
 });
+
+it('a limit names a control plane’s open peer port until its manifest requires the members’ name', () => {
+  const world = adoptedPods();
+  const { profile } = world.input;
+  const clients = [{ commonName: 'root' }, { commonName: 'app', access: [] }];
+  world.input.profile = { ...profile, certificates: { ...profile.certificates, clients } };
+  const listOpenHosts = () => planCluster(world.input).findings.find(({ id }) => id === 'peer-port-open')?.hosts;
+  expect(listOpenHosts()).toEqual(['pi1', 'pi2', 'pi3']);
+  expect(planCluster(world.input).actions.filter(({ kind }) => kind === 'files')).toEqual([]);
+  editManifest(world, 'pi1', /^(.*)--name=pi1(.*)\n/m, '$&$1--peer-cert-allowed-hostname=localhost$2\n');
+  expect(listOpenHosts()).toEqual(['pi2', 'pi3']);
+});
