@@ -4,11 +4,13 @@ import { cleanLine } from '../base/clean.ts';
 import { fillScript } from '../base/fill-script.ts';
 import { groupBy } from '../base/group.ts';
 import { t } from '../base/language.ts';
-import type { Member } from '../etcd/members.ts';
+import { listMembers, type Member } from '../etcd/members.ts';
 import type { Transport } from '../hosts/transport.ts';
 import { isConnected, listConsumerHosts } from '../profile/consumers.ts';
 import type { Profile } from '../profile/schema.ts';
+import { requireMemberAccess } from '../state/member-access.ts';
 import scriptTemplate from './client-settings.sh';
+import type { ConvergeOptions } from './options.ts';
 
 /** Where programs keep the endpoints of their etcd: apiserver, K3s, RKE2, Patroni, Prometheus, Calico, shells. */
 const FILES = [
@@ -107,6 +109,22 @@ const SCRIPT = fillScript(scriptTemplate, { FILES });
 
 /** Some clients' files list an endpoint without its scheme: `10.0.11.1:2379`. */
 const withoutScheme = (url: string): string => url.replace(/^https?:\/\//, '');
+
+/** After a change of members, or from http to https, their clients may have old endpoints. */
+export async function adviseClients(
+  { profile, state, operation }: ConvergeOptions,
+  members: ReadonlyMap<string, Transport>,
+  formerUrls: readonly string[],
+): Promise<string[]> {
+  if (formerUrls.length === 0) return [];
+  const urls = listMembers(profile).map(({ clientUrl }) => clientUrl);
+  // Unless the operation gives the former URLs, they are those of adopted members. Then an additional URL is no reason
+  // for advice: it may be that of a member that was down when the cluster was adopted.
+  if (operation.formerUrls === undefined && formerUrls.every((url) => urls.includes(url))) return [];
+  const { credentials } = await requireMemberAccess(profile, state);
+  const servesWithoutTls = credentials.caPem === '';
+  return listClientAdvice(members, formerUrls, listMembers(profile), servesWithoutTls, profile);
+}
 
 /**
  * Summary lines that tell the user which clients' settings need the new endpoints.

@@ -29,6 +29,7 @@ import type { ClusterState } from '../state/cluster.ts';
 import type { RunId } from '../state/run-id.ts';
 import type { ServiceControl } from './apply/service.ts';
 import type { ArchiveSource } from './archive/source.ts';
+import type { Party } from './verify/access/party.ts';
 
 /** Secrets that a run gives to the hosts' jobs. A feature adds its own with `declare module`. */
 // biome-ignore lint/suspicious/noEmptyInterface: only an interface can be extended from other modules
@@ -196,6 +197,10 @@ export interface ClientUpdater {
   begin?(): Promise<void>;
   /** Writes the clients' files. Skips a host that fails. */
   apply(run: ConvergeOptions, plan: Plan, stamp: string, touched: Set<string>): Promise<void>;
+  /** The programs with the files and logins that their hosts have now. */
+  readParties?(run: ConvergeOptions): Promise<Party[]>;
+  /** The programs that lose their access with the host of a member that leaves. */
+  readFormerHost?(run: ConvergeOptions, transport: Transport): Promise<Party[]>;
   /** @returns what the user has to do on those hosts @throws WizardError if a requested connection does not work */
   conclude(run: ConvergeOptions, plan: Plan): Promise<string[]>;
   close(): Promise<void>;

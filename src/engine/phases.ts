@@ -4,7 +4,6 @@ import { asWizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
 import { quote } from '../base/quote.ts';
 import type { CaSource } from '../ca/types.ts';
-import { listMembers } from '../etcd/members.ts';
 import { announceRelease, type HeldLock } from '../hosts/lock.ts';
 import type { Transport } from '../hosts/transport.ts';
 import type { CertificateAuthority } from '../pki/types.ts';
@@ -19,7 +18,7 @@ import type { Plan, Waiting } from '../plan/types.ts';
 import { needsSnapshotFirst } from '../plan/upgrade-snapshot.ts';
 import { requireMemberAccess } from '../state/member-access.ts';
 import { recordApplied, recordUnchanged } from './applied-record.ts';
-import { listClientAdvice } from './client-settings.ts';
+import { adviseClients } from './client-settings.ts';
 import { addProgress, assertNoStop, createUnfinishedError } from './failures.ts';
 import { pickMembers } from './gather.ts';
 import { endOperations, getCommandAfterSigning } from './journal.ts';
@@ -31,6 +30,8 @@ import type { PlanNow } from './planner.ts';
 import { announceReading, readChangedHosts, recordHealthy } from './record-healthy.ts';
 import { conclude, recordDecisions } from './record-run.ts';
 import { toSummary } from './summary.ts';
+import { openAccessVerification } from './verify/access/due.ts';
+import type { AccessResult, AccessVerification } from './verify/access/index.ts';
 import { DATA_DIFFERS, finishComparison, settleEarlierRestart, withEarlierRestart } from './verify/earlier-restart.ts';
 import { verifyRun } from './verify/run.ts';
 
@@ -62,6 +63,8 @@ interface Run {
   planNow: PlanNow;
   /** The run's timestamp, for the names of backups. */
   stamp: string;
+  /** Set once the hosts are locked, if the run ends with the verification of access. */
+  access?: AccessVerification | undefined;
 }
 
 export async function runPhases(runOfAllHosts: Run): Promise<RoundResult> {
@@ -85,12 +88,13 @@ export async function runPhases(runOfAllHosts: Run): Promise<RoundResult> {
       const haveHostsChanged = !isSamePlan(plan, currentPlan);
       if (haveHostsChanged && !(await confirmAgain(options, currentPlan, haveHostsChanged)))
         return { outcome: 'declined', plan: currentPlan, summary: [t`Nothing was changed.`] };
+      using access = await openAccessVerification(options, currentPlan);
       const lockedRun = withoutSkipped(
-        { ...run, options: { ...options, signal }, transports: guardedTransports, locks },
+        { ...run, options: { ...options, signal }, transports: guardedTransports, locks, access },
         currentPlan,
       );
       const applied = await apply(lockedRun, currentPlan, touched);
-      return 'outcome' in applied ? applied : verify(lockedRun, applied);
+      return 'outcome' in applied ? applied : await verify(lockedRun, applied);
     });
   } catch (thrown) {
     throw addProgress(asWizardError(thrown), touched, options);
@@ -210,6 +214,7 @@ async function apply(run: Run, firstPlan: Plan, touched: Set<string>): Promise<A
   // Tells each transport that facts will be read and the lock released, so that those scripts can share a sudo call.
   if (!plan.waiting && !plan.isUninstall) {
     announceReading(run.members);
+    run.access?.announce(run.members);
     for (const transport of run.members.values()) announceRelease(transport);
   }
   const record = async () => {
@@ -228,7 +233,7 @@ const withFindings = (plan: Plan, more: readonly PreflightFinding[]): Plan => ({
 });
 
 /** Runs under the lock, so that two concurrent runs cannot record different cluster tokens. */
-async function begin({ options, members }: Run, plan: Plan): Promise<void> {
+async function begin({ options, members, transports, access }: Run, plan: Plan): Promise<void> {
   if (needsSnapshotFirst(options.operation, plan)) await options.saveBeforeUpgrade?.(options, members);
   await options.operation.begin?.(options, members);
   await options.clients?.begin?.();
@@ -236,9 +241,11 @@ async function begin({ options, members }: Run, plan: Plan): Promise<void> {
   // What an earlier restart and the last verification have recorded is outdated once this run changes the hosts.
   await settleEarlierRestart(options, plan);
   await options.state.forgetProof();
+  await access?.prepare(options, plan, transports);
 }
 
-async function verify({ options, members, stamp }: Run, applied: Applied): Promise<RoundResult> {
+async function verify(run: Run, applied: Applied): Promise<RoundResult> {
+  const { options, members, stamp } = run;
   const { plan, peerCredentials, formerUrls } = applied;
   // An uninstall leaves no cluster to verify.
   if (plan.isUninstall) {
@@ -260,26 +267,43 @@ async function verify({ options, members, stamp }: Run, applied: Applied): Promi
     ? verifyRun(options, members, readOnly, peerCredentials, pendingFacts)
     : [];
   const [summary, factsAfterRun] = await Promise.all([pendingSummary, pendingFacts]);
-  if (isVerifiable(plan)) {
-    summary.push(...(await finishComparison(options, members, plan)));
-    await recordHealthy(options, factsAfterRun);
-  }
+  if (isVerifiable(plan)) summary.push(...(await finishComparison(options, members, plan)));
+  const access = await verifyAccess(run, plan);
+  const isAccessVerified = access.findings.length === 0;
+  if (isVerifiable(plan) && isAccessVerified) await recordHealthy(options, factsAfterRun);
   if (waiting) {
     options.emit({ type: 'note', text: summary.join('\n') });
     return { outcome: 'waiting', waiting };
   }
-  const conclusion = await conclude(options, plan, stamp);
+  const conclusion = await conclude(options, plan, stamp, isAccessVerified);
   await options.state.journal({ at: new Date(options.now()).toISOString(), action: 'proof', state: 'done' });
   const advice = await adviseClients(options, members, formerUrls);
-  const headline = options.operation.headline?.(plan);
+  const headline = access.failureHeadline ?? options.operation.headline?.(plan);
   const clientLines = (await options.clients?.conclude(options, plan)) ?? [];
   const skipped = describeSkipped(plan, options);
-  const details = [...summary, ...skipped, ...describeUnmet(plan), ...clientLines, ...advice, ...conclusion];
-  return { outcome: 'healthy', plan, applied: options.profile, summary: headline ? [headline, ...details] : details };
+  const details = [
+    ...summary,
+    ...access.lines,
+    ...skipped,
+    ...describeUnmet(plan),
+    ...clientLines,
+    ...advice,
+    ...conclusion,
+  ];
+  return {
+    outcome: 'healthy',
+    plan: withFindings(plan, access.findings),
+    applied: options.profile,
+    summary: headline ? [headline, ...details] : details,
+  };
 }
 
+const verifyAccess = async ({ options, members, access }: Run, plan: Plan): Promise<AccessResult> =>
+  access && isVerifiable(plan) && !plan.waiting ? access.verify(options, plan, members) : { lines: [], findings: [] };
+
 /** A plan without actions needs neither a confirmation nor a lock. */
-async function verifyUnchanged({ options, members, stamp }: Run, plan: Plan): Promise<ConvergeResult> {
+async function verifyUnchanged(run: Run, plan: Plan): Promise<ConvergeResult> {
+  const { options, members, stamp } = run;
   const dataWarnings = plan.findings.filter(({ id }) => id === DATA_DIFFERS);
   const warningLines = [...describeSkipped(plan, options), ...describeUnmet(plan), ...toSummary(dataWarnings)];
   const defaultHeadline =
@@ -292,17 +316,22 @@ async function verifyUnchanged({ options, members, stamp }: Run, plan: Plan): Pr
   const summary = plan.isUninstall ? [] : [headline];
   const readOnly = true;
   if (!plan.isUninstall && isVerifiable(plan)) summary.push(...(await verifyRun(options, members, readOnly)));
+  using pendingAccess = await openAccessVerification(options, plan);
+  await pendingAccess?.prepare(options, plan, run.transports);
+  const access = await verifyAccess({ ...run, access: pendingAccess }, plan);
+  if (access.failureHeadline) summary[0] = access.failureHeadline;
+  summary.push(...access.lines);
   // Of the runs without actions, only a replay clears a warning about differing data. Otherwise a scheduled renewal
   // could clear it before the user has seen it.
   if (dataWarnings.length === 0 || options.operation === REPLAY) await settleEarlierRestart(options, plan);
   // The run that applied the plan may have been killed before it recorded the result.
   await recordDecisions(options, plan);
   const recordWarnings = await recordUnchanged(options, members, plan);
-  const conclusion = await conclude(options, plan, stamp);
+  const conclusion = await conclude(options, plan, stamp, access.findings.length === 0);
   const clientLines = (await options.clients?.conclude(options, plan)) ?? [];
   return {
     outcome: 'nothing-to-do',
-    plan: withFindings(plan, recordWarnings),
+    plan: withFindings(plan, [...access.findings, ...recordWarnings]),
     summary: plan.isUninstall
       ? [...conclusion, ...clientLines]
       : [...summary, ...warningLines, ...toSummary(recordWarnings), ...clientLines, ...conclusion],
@@ -315,19 +344,3 @@ async function verifyUnchanged({ options, members, stamp }: Run, plan: Plan): Pr
  */
 const describeUnmet = (plan: Plan): string[] =>
   toSummary(listUnmet(plan).filter(({ id }) => !id.startsWith('client-')));
-
-/** After a change of members, or from http to https, their clients may have old endpoints. */
-async function adviseClients(
-  { profile, state, operation }: ConvergeOptions,
-  members: ReadonlyMap<string, Transport>,
-  formerUrls: readonly string[],
-): Promise<string[]> {
-  if (formerUrls.length === 0) return [];
-  const urls = listMembers(profile).map(({ clientUrl }) => clientUrl);
-  // Unless the operation gives the former URLs, they are those of adopted members. Then an additional URL is no reason
-  // for advice: it may be that of a member that was down when the cluster was adopted.
-  if (operation.formerUrls === undefined && formerUrls.every((url) => urls.includes(url))) return [];
-  const { credentials } = await requireMemberAccess(profile, state);
-  const servesWithoutTls = credentials.caPem === '';
-  return listClientAdvice(members, formerUrls, listMembers(profile), servesWithoutTls, profile);
-}

@@ -67,9 +67,15 @@ const DEPARTURE = { kind: 'revocation', members: [], decided: {} };
  * Saves the end of the operation, the cluster's CA, and that the cluster has data. Also closes the certificate signing
  * requests (CSRs) that a killed run left open.
  * @param stamp the run's timestamp
+ * @param isAccessVerified false if the verification of access has failed, which the next run then repeats
  * @returns the operation's lines for the summary
  */
-export async function conclude(options: ConvergeOptions, plan: Plan, stamp: string): Promise<string[]> {
+export async function conclude(
+  options: ConvergeOptions,
+  plan: Plan,
+  stamp: string,
+  isAccessVerified = true,
+): Promise<string[]> {
   const { profile, profileName, state, record: saveToProfile, now, operation } = options;
   const summary = (await operation.conclude?.(options, plan)) ?? [];
   if (plan.isUninstall) return summary;
@@ -82,7 +88,7 @@ export async function conclude(options: ConvergeOptions, plan: Plan, stamp: stri
     // Where the external CA is, if there is one.
     caPlace: hasOwnAuthority(profile) ? undefined : formatCaPlace(profile),
     // The cluster counts as verified only if no member was left out.
-    isWhole: includedAllHosts,
+    isWhole: includedAllHosts && isAccessVerified,
   });
   const { requests = {}, ca, issued, clients } = await state.read();
   let finishedRequests = listOwnRequests(operation, requests);

@@ -39,6 +39,7 @@ function sendRequest(
   connection: Connection,
   url: URL,
   message: Buffer,
+  token?: string,
 ): { stream: ClientHttp2Stream; headers: Headers } {
   const prefix = Buffer.alloc(PREFIX_BYTES);
   prefix.writeUInt32BE(message.length, 1);
@@ -50,6 +51,7 @@ function sendRequest(
     ':path': url.pathname,
     'content-type': 'application/grpc',
     te: 'trailers',
+    ...(token !== undefined && { token }),
   });
   const headers: Headers = {};
   const collectHeaders = (received: Headers) => {
@@ -80,6 +82,8 @@ export interface ExchangeLimits {
   maxBytes?: number | undefined;
   /** Never sent again after a lost connection: the first request may have been applied. */
   isSentOnce?: boolean;
+  /** From a login. Without it, etcd takes the user from the certificate. */
+  token?: string | undefined;
 }
 
 /** @throws EndpointError where etcd refused, else an error with the code of what broke the connection */
@@ -87,10 +91,10 @@ export function exchange(
   connection: Connection,
   url: URL,
   message: Buffer,
-  { timeoutMs, maxBytes = MAX_BODY_BYTES }: ExchangeLimits,
+  { timeoutMs, maxBytes = MAX_BODY_BYTES, token }: ExchangeLimits,
 ): Promise<Buffer> {
   return new Promise((resolve, reject) => {
-    const { stream, headers } = sendRequest(connection, url, message);
+    const { stream, headers } = sendRequest(connection, url, message, token);
     const fail = (error: unknown) => {
       clearTimeout(timer);
       reject(error);

@@ -28,7 +28,7 @@ import {
   type StreamLimits,
   startSession,
 } from './grpc-request.ts';
-import { readPage } from './read-page.ts';
+import { postJson, readPage } from './read-page.ts';
 
 export interface GrpcClientOptions {
   /** Absent: from this machine. */
@@ -97,6 +97,17 @@ export class GrpcConnection {
     this.#opening = this.#connect(this.#opening);
     const { session } = await this.#opening;
     return readPage(session, new URL(path, this.url), this.#timeouts.request, maxBytes);
+  }
+
+  /** A request to etcd's JSON API, on the same connection. @returns the HTTP status @throws EndpointError */
+  protected async postJson(path: string, body: string, headers: Record<string, string>): Promise<number> {
+    if (this.#isClosed) throw createHttpError({ code: 'ECONNRESET' }, this.#address.host);
+    this.#opening = this.#connect(this.#opening);
+    const { session } = await this.#opening;
+    const request = { body, headers, timeoutMs: this.#timeouts.request };
+    return postJson(session, new URL(path, this.url), request).catch((error: unknown) => {
+      throw createHttpError(error, this.host);
+    });
   }
 
   /**

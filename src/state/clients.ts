@@ -5,7 +5,7 @@
 
 import { randomBytes } from 'node:crypto';
 import { rm } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { WizardError } from '../base/errors.ts';
 import { formatStamp } from '../base/format.ts';
 import { t } from '../base/language.ts';
@@ -14,7 +14,7 @@ import type { CaFiles } from './cas.ts';
 import type { ClientLog } from './client-log.ts';
 import { listFolder, prepareFolder, readIfExists, writeAtomic } from './files.ts';
 
-/** The names of two internal bundles. They start with a dot, which no client's name can. */
+/** How the names of internal bundles begin. They start with a dot, which no client's name can. */
 const PROBE = '.rotation';
 const REVOKED = '.revoked';
 
@@ -63,16 +63,22 @@ export class ClientBundles {
   }
 
   /** A certificate that is being revoked, kept until every member is verified to reject it. */
-  async saveRevoked({ keyPem, certPem }: Required<TlsCredentials>): Promise<void> {
-    await this.#write(REVOKED, { keyPem, certificatePem: certPem });
+  async saveRevoked(serial: string, { keyPem, certPem }: { keyPem: string; certPem: string }): Promise<void> {
+    await this.#write(`${REVOKED}-${serial}`, { keyPem, certificatePem: certPem });
   }
 
-  async readRevoked(): Promise<Required<TlsCredentials> | undefined> {
-    return this.read(REVOKED);
+  async listRevoked(): Promise<Required<TlsCredentials>[]> {
+    const bundles = await Promise.all((await this.#listRevokedNames()).map((name) => this.read(name)));
+    return bundles.filter((bundle) => bundle !== undefined);
   }
 
   async deleteRevoked(): Promise<void> {
-    await rm(this.#path(REVOKED), { force: true });
+    for (const name of await this.#listRevokedNames()) await rm(this.#path(name), { force: true });
+  }
+
+  async #listRevokedNames(): Promise<string[]> {
+    const files = (await listFolder(this.#folder)).map(({ name }) => name);
+    return files.flatMap((file) => (file.startsWith(REVOKED) && file.endsWith('.pem') ? basename(file, '.pem') : []));
   }
 
   async #write(name: string, { keyPem, certificatePem }: Omit<IssuedLeaf, 'spec'>): Promise<void> {

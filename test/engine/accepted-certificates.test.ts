@@ -1,9 +1,7 @@
-/** Whether members accept and refuse the client certificates that they should, after a phase of a change of CAs or a revocation. */
+/** Whether members accept and refuse the client certificates that they should, after a phase of a change of CAs. */
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { ConvergeOptions } from '../../src/engine/options.ts';
-import { verifyRevocation } from '../../src/engine/verify/revocation.ts';
 import { verifyPhase } from '../../src/engine/verify/rotation.ts';
-import { inspectCertificate } from '../../src/pki/certificate.ts';
 import type { TlsCredentials } from '../../src/pki/types.ts';
 import { profileOf } from '../etcd/fixtures.ts';
 import { type Authority, credentialsOf, makeAuthority } from '../health/cluster.ts';
@@ -73,27 +71,5 @@ describe('a phase', () => {
     expect(await verify('removal', [false], await issue(0))).toEqual([
       'A client certificate from the old CA is still accepted: the old CA is signed by the new one.',
     ]);
-  });
-});
-
-describe('a revoked certificate', () => {
-  async function verify(refuses: boolean[], { daysAgo = 0, isInUse = false } = {}) {
-    const pair = await issue(0, daysAgo);
-    const { serial } = inspectCertificate(pair.certPem ?? '');
-    const revoked = Buffer.from(serial, 'hex');
-    const members = refuses.map((does) => ({ ca: cas[0].caPem, ...(does && { readRevoked: () => revoked }) }));
-    const state = {
-      read: async () => ({ resolved: { revoked: [{ serial }] } }),
-      clients: { read: async () => (isInUse ? pair : issue(0)), readRevoked: async () => pair, deleteRevoked() {} },
-    };
-    return settle(verifyRevocation(await serve(members, state), new Map()));
-  }
-
-  it.each([[[true, true]], [[false, true, false]]])('that members refuse: %j', async (refuses) => {
-    expect(formatOutcome(await verify(refuses))).toMatchSnapshot();
-  });
-
-  it.each([{ daysAgo: 200 }, { isInUse: true }])('is not tried out with %j', async (given) => {
-    expect(await verify([false], given)).toEqual([]);
   });
 });

@@ -34,7 +34,7 @@ describe.skipIf(binary === undefined)('verifyRun', () => {
       folder: cluster.folder,
       read: async () => ({}),
       saveMemberIds: async () => undefined,
-      clients: { read: async () => cluster.credentials, readRevoked: async () => undefined },
+      clients: { read: async () => cluster.credentials },
     };
     return verifyRun({ ...options, operation: REPLAY, state } as unknown as ConvergeOptions, new Map(), true);
   };

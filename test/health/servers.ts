@@ -76,6 +76,8 @@ export interface EtcdTls extends SecureServerOptions {
   readPair?: () => { cert: string; key: string };
   /** A list of revoked certificates. etcd reads it after the handshake, and closes without a word. */
   readRevoked?: () => Buffer | undefined;
+  /** A DNS name that every caller's certificate must have. */
+  allowedName?: string | undefined;
 }
 
 /** OpenSSL takes milliseconds to read a key, and each test of a fake cluster starts the same members again. */
@@ -104,7 +106,8 @@ export function etcdServer(
     answer(stream, headers[':path'] ?? '', headers),
   );
   server.on('secureConnection', (socket: TLSSocket) => {
-    const revoked = pair?.readRevoked?.();
+    if (pair?.allowedName && !socket.getPeerX509Certificate()?.checkHost(pair.allowedName)) socket.destroy();
+    const revoked = socket.destroyed ? undefined : pair?.readRevoked?.();
     if (revoked === undefined) return;
     const { serialNumber } = socket.getPeerCertificate();
     if (serialNumber && revoked.includes(serialNumber, 'hex')) socket.destroy();

@@ -25,9 +25,7 @@ export async function expectRevocable(
   };
   await run('certs', 'export', profile, '--client', client, '--out', 'lost');
   expect(await listOpen()).toEqual(urls);
-  expect(await run('certs', 'revoke', profile, client, '--yes')).toContain(
-    'Every member rejects the revoked certificate',
-  );
+  expect(await run('certs', 'revoke', profile, client, '--yes')).toContain('Now refused: ');
   expect(await listOpen()).toEqual([]);
   await expectNothingToDo(lab, profile);
 }

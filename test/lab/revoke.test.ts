@@ -58,7 +58,7 @@ describe('a revoked client', () => {
     expect(listed.code).toBe(2);
     expect(listed.stdout).toContain(`still accepted by ${(await listAccepting('lost')).join(', ')}`);
     await expectNamed(lab, 'homelab', command.join(' '));
-    expect(await run(...command, '--yes')).toContain('Every member rejects the revoked certificate');
+    expect(await run(...command, '--yes')).toContain('Now refused: ');
     expect([await listAccepting('lost'), await listAccepting('lost-later')]).toEqual([[], []]);
     await exportTo('laptop', 'found');
     expect(await listAccepting('found')).toEqual(ALL);
@@ -73,7 +73,7 @@ describe('a revoked client', () => {
     await lab.controller.exec('sh', ['-c', 'umask 077; echo correct horse >passphrase']);
     await run('profile', 'export', 'homelab', '--with-state', '--passphrase-file', 'passphrase');
     expect(await run('certs', 'revoke', 'homelab', 'root', '--yes')).toMatch(
-      /Every member rejects the revoked certificate.*The export from .* is out of date/s,
+      /Now refused: .*The export from .* is out of date/s,
     );
     expect([await listAccepting('old-root', 'root'), await listAccepting('lost')]).toEqual([[], []]);
     await run('plan', 'homelab');

@@ -1,11 +1,12 @@
 /** What scripts do on the hosts of the fake cluster. */
 
-import { basename } from 'node:path';
+import { basename, matchesGlob } from 'node:path';
 import { SWITCH_SCRIPT } from '../../src/engine/apply/archive.ts';
 import SEND_SCRIPT from '../../src/engine/apply/archive-send.sh';
 import HURRY_STOP from '../../src/engine/apply/hurry-stop.sh';
 import PULL_IMAGE from '../../src/engine/apply/pull-image.sh';
 import { READ_NEWEST_SNAPSHOT } from '../../src/engine/apply/voters.ts';
+import READ_FILES from '../../src/engine/verify/access/read-files.sh';
 import {
   CURRENT,
   getChecksumFile,
@@ -69,6 +70,14 @@ const listBackupScripts = ({ hosts }: Cluster): FakeScript[] => [
 
 export const listScripts = (cluster: Cluster, { start, note }: Members): FakeScript[] => [
   ...listBackupScripts(cluster),
+  [
+    READ_FILES,
+    (name, patterns) =>
+      [...cluster.hosts[name].files]
+        .filter(([path]) => patterns.some((each) => (each.includes('*') ? matchesGlob(path, each) : path === each)))
+        .map(([path, { text }]) => `${path}\t${Buffer.from(text).toString('base64')}\n`)
+        .join(''),
+  ],
   // The health check of the data folders finds nothing.
   ['is_gone()', () => ''],
   [

@@ -1,10 +1,11 @@
 /** As much of a cluster's etcd as commands ask, in memory: every member answers at a port of its own. */
 import { createHash } from 'node:crypto';
-import type { ServerHttp2Stream } from 'node:http2';
+import type { IncomingHttpHeaders, ServerHttp2Stream } from 'node:http2';
+import type { TLSSocket } from 'node:tls';
 import { encodeMessage, Message } from '../../src/etcd/protobuf.ts';
 import { bucket, formatHeads, page, revision } from '../etcd/bolt-pages.ts';
 import { answerCall, type EtcdTls, etcdServer, type Running } from '../health/servers.ts';
-import type { MemoryUsers } from './memory-users.ts';
+import { MemoryUsers } from './memory-users.ts';
 
 interface MemoryMember {
   id: bigint;
@@ -30,8 +31,9 @@ export class MemoryEtcd {
   readonly keys = new Map<string, string>();
   /** Of the last change of a key; the others are from revision 5. */
   readonly #revisions = new Map<string, number>();
-  /** Absent: changes to users are accepted and forgotten. */
+  /** Absent: changes to users limit reads, but are not listed. */
   users: MemoryUsers | undefined;
+  #unlistedUsers = new MemoryUsers();
   clusterId = 7n;
   revision = 9;
   leader = 1n;
@@ -84,9 +86,12 @@ export class MemoryEtcd {
     const own = this.members.find(({ peerUrl }) => peerUrl === ownUrl);
     if (own) Object.assign(own, { name, version, clientUrl });
     const locate = (url: string) => ({ host: new URL(url).hostname, port: Number(new URL(url).port) });
+    // Both ports read the same list.
+    const readRevoked = settings.ETCD_PEER_CRL_FILE ? client.readRevoked : undefined;
+    const peerTls = { ...peer, readRevoked, allowedName: settings.ETCD_PEER_CERT_ALLOWED_HOSTNAME };
     this.#running.set(
       name,
-      await Promise.all([this.#serve(name, client, locate(clientUrl)), etcdServer(peer, undefined, locate(ownUrl))]),
+      await Promise.all([this.#serve(name, client, locate(clientUrl)), etcdServer(peerTls, undefined, locate(ownUrl))]),
     );
   }
 
@@ -95,6 +100,7 @@ export class MemoryEtcd {
     await this.stop();
     Object.assign(this, { members: [], revision: 9, leader: 1n, isFull: false, isCrammed: false, onChange: undefined });
     this.clusterId = 7n;
+    this.#unlistedUsers = new MemoryUsers();
     this.#compacted = 0;
     this.#lastId = 0n;
     this.keys.clear();
@@ -130,16 +136,49 @@ export class MemoryEtcd {
   }
 
   #serve(name: string, tls?: EtcdTls, at?: { host: string; port: number }): Promise<Running> {
-    const answer = (stream: ServerHttp2Stream, path: string) => {
+    const answer = (stream: ServerHttp2Stream, path: string, headers: IncomingHttpHeaders) => {
       const chunks: Buffer[] = [];
       stream.on('data', (chunk: Buffer) => chunks.push(chunk));
       // The first five bytes are gRPC's.
       stream.on('end', () => {
         const member = this.members.find((each) => each.name === name);
-        if (member) this.#answer(member, stream, path, new Message(Buffer.concat(chunks).subarray(5)));
+        const body = Buffer.concat(chunks);
+        if (path === '/v3/kv/range') return this.#answerJson(stream, headers, body);
+        const request = new Message(body.subarray(5));
+        if (member && !this.#checkAccess(stream, path, headers, request)) this.#answer(member, stream, path, request);
       });
     };
     return etcdServer(tls, answer, at);
+  }
+
+  /** As etcd's gateway does it, including its use of the server's name for a request without Accept. */
+  #answerJson(stream: ServerHttp2Stream, { accept, authorization }: IncomingHttpHeaders, body: Buffer): void {
+    if (stream.destroyed) return;
+    const users = this.users ?? this.#unlistedUsers;
+    const socket = stream.session?.socket as TLSSocket;
+    const name = authorization ?? (accept ? undefined : `${socket.getX509Certificate()?.toLegacyObject().subject.CN}`);
+    const isNamed = users.isOn && socket.getPeerCertificate().subject?.CN !== undefined;
+    const canRead = !isNamed && users.canRead(name, Buffer.from(JSON.parse(body.toString()).key, 'base64'));
+    stream.respond({ ':status': canRead ? 200 : 403 }, { endStream: true });
+  }
+
+  /** Answers a client's login and a read that is denied. A token is the user's name. @returns whether it has answered */
+  #checkAccess(stream: ServerHttp2Stream, path: string, { token }: IncomingHttpHeaders, request: Message): boolean {
+    const users = this.users ?? this.#unlistedUsers;
+    if (!users.isOn || stream.destroyed) return false;
+    const deny = (status: string, message: string) =>
+      answerCall(stream, Buffer.alloc(0), { 'grpc-status': status, 'grpc-message': `etcdserver: ${message}` });
+    if (path.endsWith('/Authenticate') && request.text(2) !== '') {
+      const name = request.text(1);
+      if (users.passwords.get(name) === request.text(2)) answerCall(stream, encodeMessage({ 2: name }));
+      else deny('3', 'authentication failed, invalid user ID or password');
+      return true;
+    }
+    if (!path.endsWith('/Range')) return false;
+    const socket = stream.session?.socket as TLSSocket;
+    if (users.canRead(`${token ?? socket.getPeerCertificate().subject?.CN}`, request.bytes(1))) return false;
+    deny('7', 'permission denied');
+    return true;
   }
 
   /** The leader, or 0 without a quorum. */
@@ -232,7 +271,11 @@ export class MemoryEtcd {
       },
     };
     const method = path.slice(path.lastIndexOf('/') + 1);
-    if (path.includes('.Auth/')) calls[method] ??= () => answer(...(this.users?.answer(method, request) ?? []));
+    if (path.includes('.Auth/'))
+      calls[method] ??= () => {
+        const listed = (this.users ?? this.#unlistedUsers).answer(method, request);
+        answer(...(this.users ? listed : []));
+      };
     const isServed =
       leader !== 0n || ['Status', 'MemberList', 'Snapshot', 'HashKV'].some((call) => path.endsWith(call));
     if (member.isDown || !isServed) fail('no leader');

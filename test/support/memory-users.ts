@@ -1,4 +1,4 @@
-/** The users and roles of the fake etcd. They are stored and listed, but not enforced. */
+/** The users and roles of the fake etcd. Only reads are limited by them. */
 import type { encodeMessage } from '../../src/etcd/protobuf.ts';
 import { Message } from '../../src/etcd/protobuf.ts';
 
@@ -10,12 +10,24 @@ export class MemoryUsers {
   /** Encoded permissions by role and first key. */
   readonly #roles = new Map<string, Map<string, Buffer>>();
 
+  readonly passwords = new Map<string, string>();
+
+  /** @param name absent for a caller without a name */
+  canRead(name: string | undefined, key: Buffer): boolean {
+    const roles = [...(this.#users.get(name ?? '') ?? [])];
+    const permissions = roles.flatMap((role) => [...(this.#roles.get(role)?.values() ?? [])]);
+    const covers = (permission: Message) =>
+      key.compare(permission.bytes(2)) >= 0 && (permission.text(3) === '\0' || key.compare(permission.bytes(3)) < 0);
+    return !this.isOn || roles.includes('root') || permissions.some((each) => covers(new Message(each)));
+  }
+
   /** Answers a call of the Auth service. */
   answer(method: string, request: Message): Fields[] {
     const name = request.text(1);
     const user = this.#users.get(name);
     const role = this.#roles.get(name);
     if (method === 'AuthEnable' || method === 'AuthDisable') this.isOn = method === 'AuthEnable';
+    if (method === 'UserAdd' || method === 'UserChangePassword') this.passwords.set(name, request.text(2));
     const changes: Record<string, () => unknown> = {
       UserAdd: () => this.#users.set(name, new Set()),
       UserDelete: () => this.#users.delete(name),

@@ -21,7 +21,7 @@ import type { ConvergeOptions } from '../options.ts';
 import { findDropInRun } from '../revision-drop.ts';
 import { verifyBoot } from './boot.ts';
 import { storeLeftOut } from './left-out.ts';
-import { storeRevocations, verifyRevocation } from './revocation.ts';
+import { storeRevocations } from './revocation.ts';
 import { verifyPhase } from './rotation.ts';
 import { adviseOnSpace } from './space.ts';
 import { formatSummary, type SummaryLength } from './summary.ts';
@@ -106,7 +106,6 @@ export async function verifyRun(
   return [
     ...formatSummary(profile, proof, readOnly, await chooseLength(options)),
     ...(await verifyPhase(options, transports)),
-    ...(await verifyRevocation(options, transports)),
     ...(drop ? [`▲ ${describeDrop(drop)}`, ...listDropSteps(quote(options.profileName))] : []),
     // A removal takes members that are down out of this run's profile, so the early return above misses them.
     ...(absentMembers.length > 0

@@ -98,7 +98,10 @@ function isOfFormerCa({ info }: ExpiryRow, { ca, formerCas = [] }: ControllerSta
 
 function createSkippedError(cluster: string, skipped: readonly PreflightFinding[]): WizardError {
   const hosts = uniq(skipped.flatMap((each) => each.hosts));
-  return new WizardError('partly-applied', t`The renewal of ${cluster} skipped ${formatList(hosts)}.`, {
+  const message = skipped.some(({ id }) => id.startsWith('access-'))
+    ? t`${cluster} did not pass the verification of access.`
+    : t`The renewal of ${cluster} skipped ${formatList(hosts)}.`;
+  return new WizardError('partly-applied', message, {
     why: skipped.map(({ what, why }) => `${what} ${why}`).join('\n'),
     next: uniq(skipped.flatMap(({ remedy }) => remedy)),
   });

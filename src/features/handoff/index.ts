@@ -38,8 +38,8 @@ export const handoff: Feature = {
     const { listCopies } = await import('./connect/copies.ts');
     const copies = await listCopies(access.profile, access.state);
     // A copy is a client's files on one host. A stacked cluster needs the updater even without any, because its API servers use
-    // the members' own files.
-    if (copies.length === 0 && access.profile.topology !== 'stacked') return undefined;
+    // the members' own files. So does a host that leaves, which may have copies that this computer does not know.
+    if (copies.length === 0 && access.profile.topology !== 'stacked' && !operation.formerHost) return undefined;
     if (operation.disconnectsClients)
       return new (await import('./connect/disconnector.ts')).Disconnector(access, copies);
     const { CopyUpdater } = await import('./connect/updater.ts');

@@ -105,9 +105,6 @@ export async function buildRequest(
       .filter(({ fingerprint = '' }) => !isResumed || exposedFingerprints.includes(fingerprint))
       .map(({ serial, fingerprint }) => ({ serial, fingerprint, client, at, authorities }));
   const toRevoke = toEntries(revocable);
-  const currentFiles = await state.clients.read(client);
-  const revokesCurrent =
-    currentFiles && toRevoke.some(({ serial }) => serial === inspectCertificate(currentFiles.certPem).serial);
   const unrevocableCount = countUnrevocable(client, { revocable, logEntries, alreadyRevoked, issuedCount }, at);
   const notes = noteUnrevocable(unrevocableCount, name, client);
   if (toRevoke.length === 0 && !isResumed && !isUnknownClient)
@@ -120,7 +117,7 @@ export async function buildRequest(
     headline: ({ findings }) =>
       findings.some(({ id }) => id === REVOCATION_SPARED)
         ? t`Not every certificate could be revoked.`
-        : t`The revocation for ${client} is in effect.`,
+        : t`The certificates of ${client} are on the revocation list.`,
     // Runs before the hosts are connected. The run shares the array, so it also gets what `settle` adds.
     async open(runState) {
       runState.revocation = { certificates: toRevoke };
@@ -134,8 +131,6 @@ export async function buildRequest(
       toRevoke.splice(0, toRevoke.length, ...toEntries(all));
       return run;
     },
-    // The run replaces the client's files. The old ones are kept, to verify later that the members refuse them.
-    begin: async ({ state }) => (revokesCurrent ? state.clients.saveRevoked(currentFiles) : undefined),
   };
   const request: ConvergeRequest = {
     ...resolveProfileEdit(loaded, command, client, remove),

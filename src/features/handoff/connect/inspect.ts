@@ -216,9 +216,9 @@ function findOwnCertificate(
 }
 
 /** Reads the user from the connection's label, because the profile may leave the user to ~/.ssh/config. */
-const getLoginUser = ({ label }: Transport): string => label.slice(0, label.lastIndexOf('@'));
+export const getLoginUser = ({ label }: Transport): string => label.slice(0, label.lastIndexOf('@'));
 
-function getPaths({ name }: Profile, { kind }: Copy, user = ''): ClientFiles {
+export function getPaths({ name }: Profile, { kind }: Copy, user = ''): ClientFiles {
   if (kind !== 'etcdctl') return getInstallPlace(kind, name).files;
   // The third folder is the user's own.
   const inUserFolder = (file: string) => posix.join(bundleFolders(name, user)[2], file);

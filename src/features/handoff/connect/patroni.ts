@@ -24,7 +24,8 @@ import { checkRestore, listStepsAfterRestore, PATRONI_DATA } from './patroni-res
 import { formatAsRoot, type Program, type ProgramInput, restartService } from './program.ts';
 import USE_ETCD from './use-etcd.sh';
 
-const getSectionFile = ({ profile }: ProgramInput): string => `/etc/patroni/etcd-${profile.name}/etcd3.yml`;
+export const getSectionFile = ({ profile }: Pick<ProgramInput, 'profile'>): string =>
+  `/etc/patroni/etcd-${profile.name}/etcd3.yml`;
 /**
  * The path at which use-etcd.sh is installed. It is outside /etc/patroni, which may belong to postgres, because root runs it.
  */

@@ -41,9 +41,11 @@ export async function revokeDropped(
     interaction: { ...run.interaction, acceptPlan },
   }).catch(asWizardError);
   const hasRun = 'outcome' in result && result.outcome !== 'declined';
-  if (hasRun && listUnmet(result.plan).length > 0)
-    return { summary: result.summary.slice(1), undone: listUnmet(result.plan).map(({ id }) => id) };
-  if (hasRun) return { summary: [t`Its certificate is revoked.`] };
+  if (hasRun) {
+    const undone = result.plan.findings.flatMap(({ id, isUnmet, isUndone }) => (isUnmet || isUndone ? id : []));
+    // The disconnect has its own headline.
+    return { summary: result.summary.slice(1), undone };
+  }
 
   await beginRevocation({ state: new ClusterState(io.paths.state, profile.profile.name), profileName, now: Date.now });
   run.signal.throwIfAborted();

@@ -11,6 +11,7 @@ import { t } from '../../../base/language.ts';
 import type { ClientUpdater, ConvergeOptions } from '../../../engine/options.ts';
 import { performAction } from '../../../engine/perform.ts';
 import { toSummary } from '../../../engine/summary.ts';
+import type { Party } from '../../../engine/verify/access/party.ts';
 import type { ClientAccess } from '../../../frontends/io.ts';
 import { putBundle } from '../../../hosts/bundle.ts';
 import type { RemoteFile, Transport } from '../../../hosts/transport.ts';
@@ -26,6 +27,7 @@ import { isRequested, isWithheld } from './eligibility.ts';
 import { type Inspection, inspectCopy } from './inspect.ts';
 import { inspectCopies, isStop, listRevokedSerials } from './inspect-copies.ts';
 import { listProgramSteps } from './next-steps.ts';
+import { readCopies, readFormerHost } from './parties.ts';
 import {
   describeUpdates,
   getActionId,
@@ -276,6 +278,16 @@ export class CopyUpdater implements ClientUpdater {
     }
     await state.installedClients.save(records);
     await this.#restarts.save(options);
+  }
+
+  readParties(options: ConvergeOptions): Promise<Party[]> {
+    // A withheld copy's host gets no login.
+    const copies = this.#copies.filter((copy) => !copy.isRevoked && !this.#withheld.includes(copy));
+    return readCopies(options, copies, this.#connections, this.#inspections);
+  }
+
+  readFormerHost(options: ConvergeOptions, transport: Transport): Promise<Party[]> {
+    return readFormerHost(options, this.#copies, transport);
   }
 
   async conclude(options: ConvergeOptions, plan: Plan): Promise<string[]> {

@@ -129,7 +129,6 @@ async function buildRemoval(
   const title = getProgramTitle(program);
   const client = findLeavingClient(loaded.profile, program);
   const log = await new ClusterState(io.paths.state, loaded.profile.name).clientLog.read();
-  // Unlike a mere edit of the profile, `certs revoke` also verifies that the members refuse the client.
   const revocation =
     client !== undefined && log.some((each) => each.client === client)
       ? await revokeOperation.build(io, reference, { client, remove: true })

@@ -37,28 +37,24 @@ beforeEach(async () => {
 const build = async (options: Partial<RevokeOptions>, more = CLIENTS, isOwn = false, err = (_: string) => {}) =>
   buildRequest(home.io({ err }), await home.load(more, { isOwn }), 'lab', { client: 'app', ...options });
 
-/** @returns names of the certificates that the run is to revoke, and of the one that it tries out */
+/** @returns names of the certificates that the run is to revoke */
 async function choose(options: Partial<RevokeOptions> = {}) {
   const printed: string[] = [];
   const request = await build(options, CLIENTS, false, (text) => printed.push(text));
   const opened = new ClusterState(home.paths.state, 'lab');
   await request.operation?.open?.(opened);
   const { certificates = [] } = opened.revocation ?? {};
-  await opened.clients.deleteRevoked();
-  await request.operation?.begin?.({ state: opened } as never, new Map());
-  const pair = await opened.clients.readRevoked();
   const nameOf = (serial: string) => Object.keys(leaves).find((name) => infoOf(name as 'root').serial === serial);
   const { notes } = await runAround(request, ['declined']);
   expect(printed).toEqual(options.dryRun ? notes : []);
-  const tried = pair && nameOf(inspectCertificate(pair.certPem).serial);
-  return { revoked: certificates.map(({ serial }) => nameOf(serial)).join(' '), tried, notes };
+  return { revoked: certificates.map(({ serial }) => nameOf(serial)).join(' '), notes };
 }
 
 describe('certs revoke', () => {
   it('takes every certificate of that client once: present, former, and on hosts', async () => {
     for (const name of ['first', 'second'] as const) await state.clients.save(leaves[name]);
     await state.saveIssued({ 'pi1/client': issued('ofHost'), 'pi2/client': issued('root') });
-    expect(await choose()).toEqual({ revoked: 'second first ofHost', tried: 'second', notes: [] });
+    expect(await choose()).toEqual({ revoked: 'second first ofHost', notes: [] });
   });
 
   it('records which CA has signed what it revokes', async () => {
@@ -74,7 +70,7 @@ describe('certs revoke', () => {
     expect((await choose({ certificate: [at('ofHost')] })).revoked).toBe('ofHost');
   });
 
-  it('takes a certificate from a file, whose key cannot be tried out', async () => {
+  it('takes a certificate from a file', async () => {
     expect(await choose({ certificate: [at('first')] })).toEqual({ revoked: 'first', notes: [] });
   });
 
@@ -83,7 +79,7 @@ describe('certs revoke', () => {
     const { serial, fingerprint } = infoOf('first');
     const revoked = [{ serial, fingerprint, client: 'app', at: 1, authorities: [] }];
     await state.saveResolved({ token: '', versions: {}, revoked });
-    const chosen = { revoked: 'second', tried: 'second', notes: [] };
+    const chosen = { revoked: 'second', notes: [] };
     expect(await choose(), 'after a finished run').toEqual(chosen);
     await state.operations.begin({
       kind: 'revocation',
