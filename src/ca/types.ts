@@ -41,8 +41,9 @@ export interface CaAccessControl {
    * `CaSource.inspect` counts them as present.
    * @param due the certificates to be issued
    * @param renewing hosts that renew their own certificates, and so need a login installed
+   * @param exposed hosts whose secret is on a machine that leaves, and has to stop working
    */
-  plan(due: readonly LeafSpec[], renewing: readonly string[]): Promise<AccessPlan>;
+  plan(due: readonly LeafSpec[], renewing: readonly string[], exposed?: readonly string[]): Promise<AccessPlan>;
   /** Carries out one action of the last plan. */
   apply(actionId: string): Promise<void>;
   /** @param login as installed on the host */

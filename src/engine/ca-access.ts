@@ -14,8 +14,9 @@ export async function planAccess(source: CaSource, plan: Plan): Promise<AccessPl
   const leavesToSign = listLeavesToSign(plan);
   // Hosts that will renew their certificates themselves need their own login at the CA.
   const renewingHosts = plan.actions.filter(({ kind }) => kind === 'host-renewal').map(({ host }) => host);
-  if (leavesToSign.length === 0 && renewingHosts.length === 0) return undefined;
-  return source.access.plan(leavesToSign, renewingHosts);
+  const { exposedLogins = [] } = plan;
+  if (leavesToSign.length + renewingHosts.length + exposedLogins.length === 0) return undefined;
+  return source.access.plan(leavesToSign, renewingHosts, exposedLogins);
 }
 
 export function withAccess(plan: Plan, access: AccessPlan | undefined): Plan {

@@ -4,7 +4,10 @@
  */
 
 import { uniq } from 'es-toolkit/array/uniq';
+import { formatList } from '../../base/format.ts';
+import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
+import { type PreflightFinding, warn } from '../../plan/finding.ts';
 import { listLeafSpecs } from '../../plan/leaves.ts';
 import type { Profile } from '../../profile/schema.ts';
 import { formatNamespaceFlag } from './errors.ts';
@@ -24,6 +27,23 @@ export function listLoginRemovals(profile: Profile, removedHost?: string): strin
   return listIdentities(vault, removedHost === undefined ? subjects : [removedHost], {})
     .filter(({ key }) => !keysInUse.includes(key))
     .map((each) => `vault delete${formatNamespaceFlag(vault.namespace)} ${quote(getLoginPath(each))}`);
+}
+
+export const LOGIN_EXPOSED = 'vault-login-exposed';
+
+/** @param hosts their secret is on a machine that leaves, and this run cannot replace it */
+export function warnOfExposedLogins(profile: Profile, profileArg: string, hosts: readonly string[]): PreflightFinding {
+  const listCommands = (host: string) =>
+    profile.hosts.some(({ name }) => name === host)
+      ? `etcd-wizard vault prepare ${profileArg} --new-credentials ${quote(host)}`
+      : listLoginRemovals(profile, host);
+  return warn(LOGIN_EXPOSED, [], {
+    what: t`The machine that leaves can still log in to Vault as ${formatList(hosts)}, and get new certificates.`,
+    why: t`Only a Vault administrator can invalidate its secret.`,
+    remedy: [t`With an admin token in VAULT_TOKEN, run:`, ...hosts.flatMap(listCommands)],
+    isUnmet: true,
+    isUndone: true,
+  });
 }
 
 /**

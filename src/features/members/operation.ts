@@ -3,6 +3,7 @@
 import { uniq } from 'es-toolkit/array/uniq';
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
+import { LOGIN_EXPOSED } from '../../ca/vault/unused-logins.ts';
 import type { Operation } from '../../engine/options.ts';
 import type { UnfinishedOperation } from '../../plan/controller-state.ts';
 import type { Difference } from '../../profile/differences.ts';
@@ -71,9 +72,9 @@ export function createMemberChange(request: MemberChange): Operation {
     },
     steps: MEMBER_STEPS,
     headline: ({ cluster }) => describeChange(cluster, leaves?.name, joins),
-    async conclude({ profile }) {
+    async conclude({ profile }, { findings }) {
       if (leaves === undefined) return [];
-      const lines = adviseLogins(profile, leaves.name);
+      const lines = findings.some(({ id }) => id === LOGIN_EXPOSED) ? [] : adviseLogins(profile, leaves.name);
       // A member has left the cluster, nothing took its place, and the run had no host on which to stop it.
       const isRemovedWithoutShutdown = !retires && !joins && leavingId !== undefined;
       if (!isRemovedWithoutShutdown) return lines;

@@ -6,6 +6,7 @@
  */
 
 import { compact } from 'es-toolkit/array/compact';
+import { renewsOnHosts } from '../../profile/authority.ts';
 import type { Profile } from '../../profile/schema.ts';
 import { canSkipHosts, isRestore, skipsUnrelatedWork } from '../allowed.ts';
 import type { History } from '../applied/history.ts';
@@ -21,7 +22,7 @@ import { getRevocations, isListInEffect, listRevoked } from '../revocation.ts';
 import { findOutage } from '../safety/find-outage.ts';
 import type { FileChange, Plan } from '../types.ts';
 import { buildClusterView, type ClusterView } from '../view.ts';
-import { type Departures, findDepartures, listLeftovers, listUnrecorded, staysOnDisk } from './certificates.ts';
+import { findDepartures, listLeftovers, listUnrecorded, staysOnDisk } from './certificates.ts';
 import { checkPrograms, describeDepartures, warnOfSpared, warnOfUnfinished } from './findings.ts';
 import { findLeavingHolders } from './holders.ts';
 
@@ -31,6 +32,15 @@ declare module '../types.ts' {
     revocation?: 'complete' | 'unfinished';
     /** For the members' next record. */
     memberCertificates?: MemberCertificate[];
+    /** The hosts whose Vault secret is on a machine that leaves. A successor may have the same name. */
+    exposedLogins?: string[];
+  }
+}
+
+declare module '../input.ts' {
+  interface JobInput {
+    /** As in the plan. */
+    exposedLogins?: string[];
   }
 }
 
@@ -48,7 +58,7 @@ export function planWithDepartures(
   const issued = listIssued(input);
   const memberCertificates = pickMemberCertificates(issued);
   const departures = selectDepartures(cluster, issued, { history, after: nextRecord.profile, operation });
-  const { revoked } = departures;
+  const { revoked, exposedLogins } = departures;
   // Guard: a member that may still vote is not revoked. The record keeps it, so that the next replay decides.
   const isConfirmed = cluster.serves || isRestore(input) || cluster.state === 'new';
   const unconfirmed = isConfirmed ? [] : revoked.filter(({ member }) => member !== undefined);
@@ -56,8 +66,8 @@ export function planWithDepartures(
     const findings = flattenFindings([firstPlan.findings, warnOfUnfinished(cluster, unconfirmed, 'unconfirmed')]);
     return { ...firstPlan, nextRecord: undefined, findings };
   }
-  const revokingInput = withRevoked(input, revoked);
-  const plan = revoked.length > 0 ? planWith(revokingInput) : firstPlan;
+  const revokingInput = { ...withRevoked(input, revoked), exposedLogins };
+  const plan = revoked.length + exposedLogins.length > 0 ? planWith(revokingInput) : firstPlan;
   const stops = flattenFindings(checkPrograms(cluster, revoked));
   if (stops.length > 0) return { ...plan, actions: [], findings: stops };
   if (isBlocked(plan)) return plan;
@@ -78,6 +88,7 @@ export function planWithDepartures(
     ...plan,
     ...verdict,
     memberCertificates,
+    ...(exposedLogins.length > 0 && !plan.isPreliminary && { exposedLogins }),
     resolved: { ...plan.resolved, revoked: plan.resolved.revoked?.filter((each) => !postponed.includes(each)) },
     findings: flattenFindings([plan.findings, findings]),
   };
@@ -90,7 +101,7 @@ interface Scope {
   operation: OperationPlan | undefined;
 }
 
-function selectDepartures(cluster: ClusterView, issued: readonly IssuedCertificate[], scope: Scope): Departures {
+function selectDepartures(cluster: ClusterView, issued: readonly IssuedCertificate[], scope: Scope) {
   const { history, after, operation } = scope;
   const { wantedProfile, savedProfile, profileByPath, bypassedProfile, seenRecord } = history;
   const { record, recordedSettings } = readSettings(cluster, wantedProfile);
@@ -100,7 +111,13 @@ function selectDepartures(cluster: ClusterView, issued: readonly IssuedCertifica
   const members = holders.members.filter((name) => !staysOnDisk(cluster, name, before, record));
   const others = [wantedProfile, savedProfile, profileByPath, bypassedProfile, record?.profile];
   const leftovers = operation?.replace ? [] : listLeftovers(cluster, issued, [after, ...compact(others)]);
-  return findDepartures(cluster, issued, { ...holders, members }, leftovers);
+  // A replay may finish an interrupted replacement.
+  const machines = [...members, ...listUnrecorded(cluster, record).map(({ member }) => member)];
+  const hostsWithLogin = renewsOnHosts(before) && !operation?.replace ? before.hosts.map(({ name }) => name) : [];
+  return {
+    ...findDepartures(cluster, issued, { ...holders, members }, leftovers),
+    exposedLogins: hostsWithLogin.filter((name) => machines.includes(name)),
+  };
 }
 
 function withRevoked(input: PlanInput, added: readonly RevokedCertificate[]): PlanInput {

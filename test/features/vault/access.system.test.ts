@@ -10,11 +10,10 @@ import type { Plan } from '../../../src/plan/types.ts';
 import { post } from '../../ca/vault/set-up.ts';
 import { describeVault, type UnderTest, vaultUnderTest } from '../../ca/vault/under-test.ts';
 import { makeAuthority } from '../../health/cluster.ts';
-import { FakeCluster } from '../../support/fake-cluster.ts';
+import { FakeCluster, type Name } from '../../support/fake-cluster.ts';
 import { type CommandOptions, typing } from '../../support/home.ts';
 
 const cluster = new FakeCluster('empty', { members: ['pi1'] });
-const { files } = cluster.hosts.pi1;
 const FILE = 'lab-vault-credentials.env';
 const GIVEN = `--vault-credentials ${FILE}`;
 const caFile = join(cluster.path, 'vault-ca.pem');
@@ -37,30 +36,41 @@ async function plan(flags = '', options = asUser()): Promise<string[]> {
 }
 
 /** The fake host runs no renewal script. */
-const fakeRenewal = () => files.set(RENEWAL.result, { text: 'ok 1 Done.\n', mode: '0600' });
+function fakeRenewal(): void {
+  for (const { files } of Object.values(cluster.hosts))
+    if (files.has(LOGIN_FILE)) files.set(RENEWAL.result, { text: 'ok 1 Done.\n', mode: '0600' });
+  cluster.refresh();
+}
 
-async function canHostLogIn(): Promise<boolean> {
-  const body = JSON.parse(files.get(LOGIN_FILE)?.text ?? '');
-  const path = `auth/${mount}/login${body.password ? '/lab-pi1' : ''}`;
+function installOpenssl(): void {
+  for (const { files } of Object.values(cluster.hosts)) files.set('/usr/bin/openssl', { text: '', mode: '0755' });
+  cluster.refresh();
+}
+
+const readLogin = (host: Name = 'pi1') => ({ host, text: cluster.hosts[host].files.get(LOGIN_FILE)?.text ?? '' });
+
+async function canHostLogIn({ host, text } = readLogin()): Promise<boolean> {
+  const body = JSON.parse(text);
+  const path = `auth/${mount}/login${body.password ? `/lab-${host}` : ''}`;
   return Boolean((await vault.ask({ ...post(path, body), token: '' })).body.auth);
 }
 
-async function build(auth: string, more: object = {}): Promise<void> {
+async function build(auth: string, more: object = {}, members: Name[] = ['pi1']): Promise<void> {
   mount = `m${randomBytes(4).toString('hex')}`;
   await writeFile(caFile, caPem);
   const roles = { server: '{host}', peer: '{host}', client: '{host}' };
   const login = auth === 'token' ? {} : { authMount: mount };
   const settings = { address: vault.address, caFile, auth, mount, roles, ...login, ...more };
-  await cluster.configure(`ca: ${JSON.stringify({ source: 'vault', dedicated: true, vault: settings })}`);
-  files.set('/usr/bin/openssl', { text: '', mode: '0755' });
+  await cluster.configure(`ca: ${JSON.stringify({ source: 'vault', dedicated: true, vault: settings })}`, {}, members);
+  installOpenssl();
   await run('vault prepare lab --yes --change-existing', asAdmin());
   await run(`replay lab --accept-new-host-keys --yes ${auth === 'token' ? '' : GIVEN}`, asAdmin());
   fakeRenewal();
   vault.proxy.passed.length = 0;
 }
 
-const buildRenewing = (auth: string) =>
-  build(auth, { renewOnHosts: true, [auth === 'approle' ? 'roleId' : 'username']: 'lab-{host}' });
+const buildRenewing = (auth: string, members?: Name[]) =>
+  build(auth, { renewOnHosts: true, [auth === 'approle' ? 'roleId' : 'username']: 'lab-{host}' }, members);
 const addClient = () =>
   cluster.edit(/^ca:/m, 'certificates: { clients: [{ commonName: root }, { commonName: app }] }\nca:');
 
@@ -113,6 +123,39 @@ describeVault('a plan with Vault', { timeout: 180_000 }, () => {
     expect(printed).toContain('etcd-wizard replay lab --vault-credentials');
     await type(`replay lab ${GIVEN}`, 'y');
     expect(await canHostLogIn()).toBe(true);
+  });
+
+  async function losePi3(auth: string) {
+    await buildRenewing(auth, ['pi1', 'pi2', 'pi3']);
+    const login = readLogin('pi3');
+    await cluster.lose('pi3');
+    installOpenssl();
+    return login;
+  }
+
+  it.each(['approle', 'userpass'])('takes the login from a machine that leaves: %s', async (auth) => {
+    const oldLogin = await losePi3(auth);
+    await run(`member replace lab pi3 --yes ${GIVEN}`, asAdmin());
+    const login = readLogin('pi3');
+    expect([await canHostLogIn(oldLogin), await canHostLogIn(login)]).toEqual([false, true]);
+    fakeRenewal();
+    // The two members that stay restart only with a replay.
+    expect(await run('member remove lab pi3 --yes --json', asAdmin(), 4)).not.toContain('"vault-login-exposed"');
+    expect([await canHostLogIn(login), await canHostLogIn()]).toEqual([false, true]);
+  });
+
+  it('prints the commands that take a login away if it has no admin token, and exits with 4', async () => {
+    const oldLogin = await losePi3('approle');
+    const printed = await run(`member replace lab pi3 --yes ${GIVEN}`, asUser(), 4);
+    expect(await canHostLogIn(oldLogin)).toBe(true);
+    fakeRenewal();
+    const [, command] = /etcd-wizard (vault prepare .+)/.exec(printed) ?? [];
+    await run(`${command} --yes`, asAdmin());
+    await run(`replay lab --yes ${GIVEN}`);
+    expect([await canHostLogIn(oldLogin), await canHostLogIn(readLogin('pi3'))]).toEqual([false, true]);
+    // Nothing leaves if the member stays on its disk.
+    await run(`member replace lab pi3 --yes ${GIVEN}`);
+    expect(await run('member remove lab pi3 --yes', asUser(), 4)).toContain(`vault delete auth/${mount}/role/lab-pi3`);
   });
 
   it('resets a password only if a person confirms the plan', async () => {

@@ -20,6 +20,7 @@ import { inspectLogin, requireMounts } from '../inspect.ts';
 import { Logins } from '../logins.ts';
 import type { VaultRole } from '../role.ts';
 import type { VaultSession } from '../session.ts';
+import { warnOfExposedLogins } from '../unused-logins.ts';
 import { LoginTests } from './login-tests.ts';
 import { AccessProvider, type Gap } from './provider.ts';
 
@@ -55,24 +56,29 @@ export class VaultAccess implements CaAccessControl {
     this.#loginTests = new LoginTests(options, vault);
   }
 
-  /**
-   * @param due the certificates to be issued
-   * @param renewing the hosts that renew their own certificates, and so need a login installed
-   * @returns also `withoutLogin`: those of these hosts whose secret this run neither has nor creates
-   */
-  async plan(due: readonly LeafSpec[], renewing: readonly string[]): Promise<AccessPlan> {
+  async plan(due: readonly LeafSpec[], renewing: readonly string[], exposed: readonly string[] = []) {
+    const accessPlan = await this.#plan(due, renewing, exposed);
+    const remaining = exposed.filter((host) => !this.#provider.replacedHosts.includes(host));
+    if (remaining.length === 0) return accessPlan;
+    const warning = warnOfExposedLogins(this.#options.profile, this.#client.profileArg, remaining);
+    return { ...accessPlan, findings: [...accessPlan.findings, warning] };
+  }
+
+  /** @returns also `withoutLogin`: those of the renewing hosts whose secret this run neither has nor creates */
+  async #plan(due: readonly LeafSpec[], renewing: readonly string[], exposed: readonly string[]): Promise<AccessPlan> {
+    this.#provider.replacedHosts = [];
     const assignments = due.map((leaf) => assignRole(this.#vault, leaf));
     // The hosts that still need a working login.
     const hosts = renewing.filter((host) => !this.#loginTests.working.has(host));
     const emptyPlan = { actions: [], findings: [], withoutLogin: hosts };
-    if (assignments.length === 0 && hosts.length === 0) return emptyPlan;
+    if (assignments.length + hosts.length + exposed.length === 0) return emptyPlan;
     this.#inspections.clear();
     let identities: VaultIdentity[];
     try {
       identities = this.listIdentities([...assignments.map(({ subject }) => subject), ...hosts]);
       await readHealth(this.#client);
       await requireMounts(this.#client, assignments);
-      await this.confirm(identities);
+      await this.confirm([...identities, ...this.listIdentities(exposed)]);
     } catch (thrown) {
       // Nothing is lost by returning: the later inspection, or the first step that needs Vault, reports the same error.
       if (thrown instanceof VaultError || isUnansweredPrompt(thrown)) return emptyPlan;
@@ -84,6 +90,7 @@ export class VaultAccess implements CaAccessControl {
     // one in every later run.
     const accessPlan = await this.#provider.plan(
       gaps.filter(({ identity, lacks }) => lacks !== 'secret' || !this.#isSecretFromUser(identity)),
+      this.listIdentities(exposed),
     );
     const gapsWithoutSecret = gaps.filter(
       ({ identity, lacks }) => lacks === 'secret' && !this.#provider.getsSecret(identity),
@@ -181,10 +188,12 @@ export class VaultAccess implements CaAccessControl {
   async getHostLogin(host: string): Promise<string> {
     const [identity] = this.listIdentities([host]);
     if (identity === undefined) throw new WizardError('bug', t`${host} has no Vault login.`);
-    let secret = this.#loginTests.working.get(host);
+    // The run may have logged in with a secret that it has replaced since.
+    const newSecret = this.#provider.newSecrets.get(host);
+    let secret = newSecret === undefined ? this.#loginTests.working.get(host) : undefined;
     if (secret === undefined) {
       await this.confirm([identity]);
-      secret = await this.logins.getSecret(identity);
+      secret = newSecret ?? (await this.logins.getSecret(identity));
       await this.#loginTests.recordDelivery(host, secret);
     }
     return JSON.stringify(

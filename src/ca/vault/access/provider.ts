@@ -2,10 +2,12 @@
  * Adds to a plan the Vault roles, policies and logins that it needs, and creates them when the plan is applied.
  * Planning only reads.
  *
- * Guard: a run from a timer never changes Vault, and a password is reset only if a user reads the plan, so never with
- * `--yes`. Every plan passes this, through engine/ca-access.ts.
+ * Guard: a run from a timer never changes Vault, and a password is reset only if a user reads the plan, or if a
+ * machine that leaves has it. Every plan passes this, through engine/ca-access.ts.
  */
 
+import { partition } from 'es-toolkit/array/partition';
+import { uniq } from 'es-toolkit/array/uniq';
 import { uniqBy } from 'es-toolkit/array/uniqBy';
 import { WizardError } from '../../../base/errors.ts';
 import { formatList } from '../../../base/format.ts';
@@ -16,7 +18,7 @@ import type { AccessPlan, SourceOptions } from '../../types.ts';
 import type { VaultClient } from '../client.ts';
 import type { VaultCredentialSources } from '../credentials.ts';
 import type { VaultIdentity } from '../identity.ts';
-import { listLogins } from '../prepare/login-steps.ts';
+import { createLoginSteps, listLogins } from '../prepare/login-steps.ts';
 import { performTask, requireTaskRights, type Task } from '../prepare/perform.ts';
 import { planSteps } from '../prepare/plan.ts';
 import type { PrepareStep } from '../prepare/types.ts';
@@ -25,7 +27,7 @@ import { getSavedCredentialsPath } from '../saved-credentials.ts';
 import type { VaultSession } from '../session.ts';
 import { Admin } from './admin.ts';
 import { isPreparedByWizard } from './record.ts';
-import { getActionId, selectTasks, toAction } from './tasks.ts';
+import { getActionId, selectReplacement, selectTasks, toAction } from './tasks.ts';
 
 /** An identity that cannot do what the plan needs. */
 export interface Gap {
@@ -50,6 +52,10 @@ export class AccessProvider {
   #plannedGaps: (Gap & { tasks: Task[] })[] = [];
   /** Hosts whose secret only `vault prepare` may replace. */
   needingReset: string[] = [];
+  /** Exposed hosts whose old secret no longer works after the last plan. */
+  replacedHosts: string[] = [];
+  /** The secrets with which this run has replaced exposed ones, by host. */
+  readonly newSecrets = new Map<string, string>();
   /** The run has asked for an admin token, or would have on a terminal. */
   wantsAdmin = false;
 
@@ -61,14 +67,24 @@ export class AccessProvider {
     this.#admin = new Admin(client, sources, options.now);
   }
 
-  /** Without an admin token nothing is planned, and Vault is left to its owner. */
-  async plan(gaps: readonly Gap[]): Promise<Omit<AccessPlan, 'withoutLogin'>> {
+  /**
+   * Without an admin token nothing is planned, and Vault is left to its owner.
+   * @param exposed the logins whose secret is on a machine that leaves
+   */
+  async plan(gaps: readonly Gap[], exposed: readonly VaultIdentity[]): Promise<Omit<AccessPlan, 'withoutLogin'>> {
     const { profile, interaction } = this.#options;
     this.#plannedGaps = [];
-    const adminView = await this.#readAsAdmin(gaps);
+    const adminView = await this.#readAsAdmin(gaps, exposed);
     if (adminView === undefined) return { actions: [], findings: [] };
+    const replacements = exposed.flatMap((identity) => {
+      const tasks = selectReplacement(adminView.steps, identity.name);
+      return tasks ? { identity, lacks: 'secret' as const, isForHost: true, tasks } : [];
+    });
+    this.replacedHosts = replacements.flatMap(({ identity }) => identity.subjects);
+    const renewals = replacements.filter(({ tasks }) => tasks.length > 0);
+    const isRenewed = ({ identity }: Gap) => renewals.some((each) => each.identity.key === identity.key);
     const gapsWithTasks = gaps.map((gap) => {
-      const lacksSecret = gap.lacks === 'secret';
+      const lacksSecret = gap.lacks === 'secret' && !isRenewed(gap);
       const mayResetPassword = gap.isForHost && interaction.readsPlans === true;
       const tasks = listLogins(profile)
         .filter(({ principals }) => principals.some((each) => gap.identity.subjects.includes(each)))
@@ -77,10 +93,16 @@ export class AccessProvider {
     });
     // The admin's token can sign in place of a login, but a host needs its own secret.
     const blockedGaps = gapsWithTasks.filter(
-      ({ lacks, isForHost, tasks }) => lacks === 'secret' && isForHost && !hasTask(tasks, 'identity'),
+      (gap) => gap.lacks === 'secret' && gap.isForHost && !hasTask(gap.tasks, 'identity') && !isRenewed(gap),
     );
     this.needingReset = blockedGaps.flatMap(({ identity }) => identity.subjects);
-    const plannedGaps = gapsWithTasks.filter((gap) => !blockedGaps.includes(gap));
+    const plannedGaps = [
+      ...gapsWithTasks.filter((gap) => !blockedGaps.includes(gap) && !isRenewed(gap)),
+      ...renewals.map((renewal) => {
+        const { tasks = [] } = gapsWithTasks.find(({ identity }) => identity.key === renewal.identity.key) ?? {};
+        return { ...renewal, tasks: [...tasks, ...renewal.tasks] };
+      }),
+    ];
     const tasks = uniqBy(
       plannedGaps.flatMap((each) => each.tasks),
       getActionId,
@@ -124,7 +146,7 @@ export class AccessProvider {
    * Creates a login's secret, and saves it before Vault gets it. An earlier secret is never reused, because it may have
    * been revoked on purpose.
    */
-  async #createSecret({ inspected }: Task): Promise<string | undefined> {
+  async #createSecret({ inspected, isExposed }: Task): Promise<string | undefined> {
     if (inspected.step.kind !== 'identity') return undefined;
     const { identity, type: auth } = inspected.step;
     const { profile, state } = this.#options;
@@ -140,20 +162,25 @@ export class AccessProvider {
     const { given } = this.#sources;
     const byVariable = { ...given?.byVariable, [getLoginVariable(auth, identity)]: secret };
     this.#sources.given = { ...given, byVariable };
+    if (isExposed) for (const principal of identity.principals) this.newSecrets.set(principal, secret);
     return secret;
   }
 
   /** Reads Vault's state with an admin token. @returns undefined if this run must not, or cannot, change Vault */
-  async #readAsAdmin(gaps: readonly Gap[]) {
+  async #readAsAdmin(gaps: readonly Gap[], exposed: readonly VaultIdentity[]) {
     const { profile, state, isUnattended } = this.#options;
-    if (gaps.length === 0 || isUnattended) return undefined;
-    const steps = listAccessSteps(profile);
+    const identities = [...gaps.map(({ identity }) => identity), ...exposed];
+    if (identities.length === 0 || isUnattended) return undefined;
+    const steps = listAccessSteps(
+      profile,
+      exposed.flatMap(({ subjects }) => subjects),
+    );
     if (steps === undefined) return undefined;
     const mayAskForToken = (await isPreparedByWizard(profile.name, state)) || (await this.#hasNewLogin(gaps));
     this.wantsAdmin = mayAskForToken;
     if (!mayAskForToken && this.#sources.given?.token === undefined) return undefined;
     // With no subjects to name, the user is not prompted.
-    const subjectsInPrompt = mayAskForToken ? gaps.flatMap(({ identity }) => identity.subjects) : [];
+    const subjectsInPrompt = mayAskForToken ? uniq(identities.flatMap(({ subjects }) => subjects)) : [];
     const adminView = await this.#admin.read(steps, subjectsInPrompt);
     // A missing auth method is a mistake in the profile, or a task for `vault prepare`.
     const lacksMethod = adminView?.steps.some((each) => each.step.kind === 'auth' && each.state.state !== 'done');
@@ -176,7 +203,13 @@ export class AccessProvider {
 
   #listFindings(): PreflightFinding[] {
     const listSubjects = (gaps: readonly Gap[]) => formatList(gaps.flatMap(({ identity }) => identity.subjects));
-    const withNewPassword = this.#plannedGaps.filter(({ tasks }) => tasks.some(({ work }) => work === 'renew'));
+    const { profile, state } = this.#options;
+    const path = getSavedCredentialsPath(state.folder);
+    const renewed = this.#plannedGaps.filter(({ tasks }) => tasks.some(({ work }) => work === 'renew'));
+    const [exposed, withNewPassword] = partition(renewed, ({ tasks }) => tasks.some(({ isExposed }) => isExposed));
+    const successors = exposed.filter(({ identity }) =>
+      profile.hosts.some(({ name }) => identity.subjects.includes(name)),
+    );
     const withNewSecret = this.#plannedGaps.filter(({ identity }) => this.getsSecret(identity));
     const signedByAdmin = this.#plannedGaps.filter((gap) => needsSubstitute(gap) && !withNewSecret.includes(gap));
     return flattenFindings([
@@ -186,9 +219,14 @@ export class AccessProvider {
           why: t`If you still have it, decline and pass it with --vault-credentials FILE.`,
           isLoss: true,
         }),
+      successors.length > 0 &&
+        warn('vault-secret-replaced', [], {
+          what: t`The old Vault secret of ${listSubjects(successors)} stops working, also on other computers.`,
+          why: t`If you pass it in a file or a variable, take the new one from ${path}.`,
+        }),
       withNewSecret.length > 0 &&
         note('vault-logins-saved', [], {
-          what: t`New Vault secrets are saved in ${getSavedCredentialsPath(this.#options.state.folder)}.`,
+          what: t`New Vault secrets are saved in ${path}.`,
           why: t`Later runs on this computer use them. The admin token is not saved.`,
         }),
       signedByAdmin.length > 0 &&
@@ -217,11 +255,16 @@ const needsSubstitute = ({ identity, lacks }: Gap): boolean =>
 
 /**
  * The steps of `vault prepare`, without those that create CAs.
+ * @param moreHosts hosts whose login is included, even if they have left the profile
  * @returns undefined for a layout that it cannot create, such as one mount for each host
  */
-function listAccessSteps(profile: Profile): PrepareStep[] | undefined {
+function listAccessSteps(profile: Profile, moreHosts: readonly string[]): PrepareStep[] | undefined {
   try {
-    return planSteps(profile).filter(({ kind }) => kind !== 'root' && kind !== 'intermediate');
+    // A login depends only on the name of its host.
+    const hosts = moreHosts.flatMap((name) => profile.hosts.slice(0, 1).map((host) => ({ ...host, name })));
+    const moreLogins = hosts.length > 0 ? createLoginSteps(profile, listLogins({ ...profile, hosts })) : [];
+    const steps = planSteps(profile).filter(({ kind }) => kind !== 'root' && kind !== 'intermediate');
+    return uniqBy([...steps, ...moreLogins], ({ id }) => id);
   } catch (thrown) {
     if (thrown instanceof WizardError && thrown.code === 'bad-input') return undefined;
     throw thrown;

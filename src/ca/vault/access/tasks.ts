@@ -1,6 +1,6 @@
 /**
  * Selects the steps of `vault prepare` that give one login its missing access, as tasks of an ordinary plan. They only
- * add access, and leave Vault's other settings alone. Pure.
+ * add access or replace an exposed secret, and leave Vault's other settings alone. Pure.
  */
 
 import { uniq } from 'es-toolkit/array/uniq';
@@ -60,10 +60,24 @@ export function selectTasks(steps: readonly InspectedStep[], need: Need): Task[]
 }
 
 /**
+ * The tasks that invalidate the secret of a machine that leaves.
+ * @returns undefined if the wizard does not manage that login, so that only Vault's owner can do it
+ */
+export function selectReplacement(steps: readonly InspectedStep[], name: string | undefined): Task[] | undefined {
+  const account = steps.find(({ step }) => step.kind === 'identity' && step.identity.name === name);
+  if (account === undefined) return undefined;
+  // The owner's AppRole may be at another path than its role ID.
+  if (account.state.state === 'missing') return isManaged(steps) ? [] : undefined;
+  return isCreatedByOwner(account, { lacksSecret: false })
+    ? undefined
+    : [{ inspected: account, work: 'renew', isExposed: true }];
+}
+
+/**
  * Whether Vault's owner created this login by hand. Either nothing exists at the expected path although this computer
  * has a working secret, or the login there has other policies or another role ID.
  */
-function isCreatedByOwner({ state }: InspectedStep, { lacksSecret }: Need): boolean {
+function isCreatedByOwner({ state }: InspectedStep, { lacksSecret }: Pick<Need, 'lacksSecret'>): boolean {
   if (state.state === 'missing') return !lacksSecret;
   return state.differences.some(({ field }) => field === 'token_policies' || field === 'role_id');
 }
@@ -88,10 +102,20 @@ export const getActionId = ({ inspected }: Task): string => `ca-access:${inspect
 export const toAction = (task: Task): Action[] =>
   planAction('ca-access', 'controller', { id: getActionId(task), column: 'vault', ...describeTask(task) });
 
-function describeTask({ inspected: { step, state }, work }: Task): Pick<Action, 'title' | 'why' | 'commands'> {
+function describeTask({
+  inspected: { step, state },
+  work,
+  isExposed,
+}: Task): Pick<Action, 'title' | 'why' | 'commands'> {
   const { title, why, commands } = step;
   if (work === 'change') return { title: t`update in Vault: ${title}`, why, commands: state.commands };
   if (work === 'make' || step.kind !== 'identity') return { title: t`create in Vault: ${title}`, why, commands };
+  if (isExposed)
+    return {
+      title: t`replace the secret in Vault: ${title}`,
+      why: t`The machine that leaves has it, and could get new certificates.`,
+      commands: [],
+    };
   if (work === 'renew')
     return {
       title: t`set a new password in Vault: ${title}`,

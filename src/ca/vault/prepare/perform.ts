@@ -23,6 +23,8 @@ export interface Task {
   work: 'make' | 'change' | 'renew' | 'add-secret';
   /** The password or secret ID to set, if the task is about a login. */
   secret?: string;
+  /** The secret is renewed because a machine that leaves has it. */
+  isExposed?: true;
 }
 
 /**

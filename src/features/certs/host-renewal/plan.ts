@@ -64,7 +64,8 @@ function planHostRenewal({ input }: ClusterView, view: HostView): Action[] {
   // warning, so that other work can go on.
   const hasNewSecret = !input.withoutLogin?.includes(name);
   const isRefused = hostReportsRefusal || (input.hostLogins?.[name] === 'refused' && hasNewSecret);
-  const needsLogin = facts.files[LOGIN_FILE] === undefined || lastResult === undefined || isRefused;
+  const isReplaced = isRefused || input.exposedLogins?.includes(name);
+  const needsLogin = facts.files[LOGIN_FILE] === undefined || lastResult === undefined || isReplaced;
   if (staleFiles.length === 0 && !needsLogin && !isTimerOff(facts, RENEWAL)) return [];
   return planAction('host-renewal', name, {
     title: t`renew certificates automatically, using the host’s own Vault login`,
