@@ -163,7 +163,8 @@ describe.skipIf(!hasKubeadm)('a stacked cluster', { timeout: 1_500_000 }, () => 
   });
 
   it('removes a member', async () => {
-    await follow(await run('member remove homelab pi3'));
+    await follow(await run('member remove homelab pi3', { codes: [4] }));
+    await follow(await run('replay homelab'));
     await expectKubectl();
     await expectEndpoints(lab.host(0), lab.hosts.slice(0, 2));
   });

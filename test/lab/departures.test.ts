@@ -1,4 +1,5 @@
 /** Whatever leaves the profile is refused, and everything that stays still connects. etcdctl is the judge. */
+import { randomUUID } from 'node:crypto';
 import { cp, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
@@ -75,7 +76,21 @@ async function expectAccess(hosts: readonly Host[], pairs: readonly string[][], 
   expect(answers).toEqual(answers.map(() => isAccepted));
 }
 
-const listProcesses = (hosts: readonly Host[]) => Promise.all(hosts.map((host) => host.sh('pgrep -x etcd')));
+/** Opens a watch with these files and one with root's. @returns asserts that only root's still gets writes */
+async function watchWith(pair: string[]): Promise<() => Promise<void>> {
+  const readWatches = await Promise.all([pair, ROOT].map((each) => startWatch(lab.host(0), each)));
+  const writeAndAwait = async (watches: typeof readWatches) => {
+    const value = randomUUID();
+    await lab.controller.exec(...(await etcdctl(lab.host(0), ROOT, 'put', '/app/watched', value)));
+    for (const read of watches) await expect.poll(read, { timeout: 120_000 }).toContain(value);
+    return value;
+  };
+  await writeAndAwait(readWatches);
+  return async () => {
+    const value = await writeAndAwait(readWatches.slice(1));
+    expect(readWatches[0]?.()).not.toContain(value);
+  };
+}
 
 async function removeClient(name: string): Promise<string[]> {
   await cp(home(`${STATE}/clients/${name}.pem`), home(`${name}.pem`));
@@ -115,22 +130,16 @@ describe.each([
   it('a removed client is refused, and its open watch gets no later write', async () => {
     const laptop = await removeClient('laptop');
     await expectAccess(members, [laptop], true);
-    const readWatches = await Promise.all([laptop, ROOT].map((pair) => startWatch(lab.host(0), pair)));
-    const writeAndAwait = async (value: string, watches: typeof readWatches) => {
-      await lab.controller.exec(...(await etcdctl(lab.host(0), ROOT, 'put', '/app/watched', value)));
-      for (const read of watches) await expect.poll(read, { timeout: 120_000 }).toContain(value);
-    };
-    await writeAndAwait('before', readWatches);
+    const expectWatchClosed = await watchWith(laptop);
     await run('replay homelab');
     await expectAccess(members, [laptop], false);
-    await writeAndAwait('afterward', readWatches.slice(1));
-    expect(readWatches[0]?.()).not.toContain('afterward');
+    await expectWatchClosed();
   });
 
   it('a disconnected program is refused, and still connects from its other host', async () => {
     await run('handoff k3s homelab --hosts pi1,pi2 --no-check');
     const dropped = await copyPair(lab.host(1), `${K3S}/client`);
-    const processes = await listProcesses(members);
+    const expectWatchClosed = await watchWith(dropped);
     if (choice === 'offline') {
       await lab.run('handoff k3s homelab --disconnect pi2 --yes'.split(' '));
       await expectAccess(members, [await copyPair(lab.host(0), `${K3S}/client`)], true);
@@ -138,7 +147,7 @@ describe.each([
     } else await run('handoff k3s homelab --disconnect pi2');
     await expectAccess(members, [dropped], false);
     await expectAccess(members, [await copyPair(lab.host(0), `${K3S}/client`), ROOT], true);
-    expect(await listProcesses(members)).toEqual(processes);
+    await expectWatchClosed();
   });
 
   it('a replaced member is refused, also with the certificates that it had before a renewal', async () => {
@@ -146,10 +155,12 @@ describe.each([
     const earlier = await copyMemberPairs(old);
     await run('certs renew homelab --all');
     const latest = await copyMemberPairs(old);
+    const expectWatchClosed = await watchWith(latest[0] ?? []);
     await run(`member replace homelab pi3 --address ${successor.address}`);
     members = [lab.host(0), lab.host(1), successor];
     await expectAccess(members, [...earlier, ...latest], false);
     await expectAccess(members, await copyMemberPairs(successor), true);
+    await expectWatchClosed();
   });
 
   it('the last limited client is refused, and does not gain all keys', async () => {
@@ -162,11 +173,13 @@ describe.each([
     const pairs = await copyMemberPairs(lab.host(3));
     await switchOff(lab.host(3));
     members = members.slice(0, 2);
-    const processes = await listProcesses(members);
-    await run('member remove homelab pi3');
+    const expectWatchClosed = await watchWith(pairs[0] ?? []);
+    // Two members cannot restart without an outage.
+    await run('member remove homelab pi3', 4);
     await expectAccess(members, pairs, false);
     await expectAccess(members, [ROOT, await copyPair(lab.host(0), `${K3S}/client`)], true);
-    expect(await listProcesses(members)).toEqual(processes);
+    await run('replay homelab');
+    await expectWatchClosed();
     await run('plan homelab');
   });
 });
@@ -183,6 +196,7 @@ describe.runIf(released).each(['serves', 'is dead'])(
       await run('replay homelab', 0, released);
       const members = lab.hosts.slice(0, 2);
       const pairs = await copyMemberPairs(lab.host(2));
+      const expectWatchClosed = await watchWith(pairs[0] ?? []);
       if (state === 'is dead') await switchOff(lab.host(2));
       const output = await run('member remove homelab pi3 --json', state === 'is dead' ? 4 : 0);
       expect(output).not.toContain('"restart-outage"');
@@ -193,6 +207,7 @@ describe.runIf(released).each(['serves', 'is dead'])(
       }
       await expectAccess(members, pairs, false);
       await expectAccess(members, [ROOT], true);
+      await expectWatchClosed();
       expect((await lab.run(['health', 'homelab', '--once'])).stdout).not.toContain('has not finished');
     });
   },

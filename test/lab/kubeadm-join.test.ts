@@ -84,7 +84,7 @@ describe.skipIf(!hasKubeadm)('kubeadm with an external etcd', { timeout: 1_200_0
 
   it('lets an added member’s host join', async () => {
     const host = lab.host(2);
-    const updates = listSshCommands(await run('member remove homelab pi3 --yes'));
+    const updates = listSshCommands(await run('member remove homelab pi3 --yes', 4));
     for (const update of updates) await pasteCommand(lab, update, KUBEADM_MS);
     expect(await lab.host(3).sh('pgrep -ax kube-apiserver')).not.toContain(host.address);
     await host.reflash();
