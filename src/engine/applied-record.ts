@@ -5,9 +5,7 @@
  */
 
 import { uniqBy } from 'es-toolkit/array/uniqBy';
-import { formatList } from '../base/format.ts';
 import { t } from '../base/language.ts';
-import { formatOwnCommand } from '../base/suggested-command.ts';
 import { gatherFacts } from '../hosts/facts.ts';
 import type { Transport } from '../hosts/transport.ts';
 import { inspectCertificates as inspect } from '../pki/certificate.ts';
@@ -26,7 +24,7 @@ import {
   TOKEN_FILES,
 } from '../plan/applied/record.ts';
 import { listReplacedValues } from '../plan/applied/replaced-values.ts';
-import { type PreflightFinding, warn } from '../plan/finding.ts';
+import type { PreflightFinding } from '../plan/finding.ts';
 import type { RunContext } from '../plan/interaction.ts';
 import { listIssuedToMembers } from '../plan/issued.ts';
 import { identifyAuthority } from '../plan/revocation.ts';
@@ -39,7 +37,7 @@ import type { Profile } from '../profile/schema.ts';
 import { readLastApplied, saveLastApplied } from '../state/last-applied.ts';
 import { isFinishedBy } from './journal.ts';
 import { type ConvergeOptions, REPLAY } from './options.ts';
-import WRITE_RECORD from './write-record.sh';
+import { describeFailure, putFile, warnOfUnwritten } from './write-record.ts';
 
 type Members = ReadonlyMap<string, Transport>;
 
@@ -58,29 +56,9 @@ export async function readRecord(members: Members, signal: AbortSignal): Promise
   return findRecord(facts.flat());
 }
 
-/** Writes the record to every member. A member works without it, so a failure does not end the run. @returns the failed hosts */
-async function putRecord(members: Members, record: AppliedRecord, signal: AbortSignal): Promise<string[]> {
-  const input = Buffer.from(formatRecord(record));
-  const options = {
-    args: [RECORD_FILE],
-    input,
-    privileged: true,
-    signal,
-    timeoutMs: 30_000,
-    label: t`record the settings`,
-  };
-  const writes = [...members].map(async ([name, transport]) => {
-    // Announcing a privileged script runs nothing. It lets scripts share one check of the sudo password.
-    transport.announce?.([{ script: WRITE_RECORD }]);
-    const result = await transport.exec(WRITE_RECORD, options).catch(() => undefined);
-    return result?.code === 0 ? [] : [name];
-  });
-  const failedHosts = (await Promise.all(writes)).flat();
-  return signal.aborted ? [] : failedHosts;
-}
-
-const describeFailure = (hosts: readonly string[]): string =>
-  t`Could not write ${RECORD_FILE} on ${formatList(hosts)}.`;
+/** @returns the failed hosts */
+const putRecord = (members: Members, record: AppliedRecord, signal: AbortSignal): Promise<string[]> =>
+  putFile(members, { path: RECORD_FILE, text: formatRecord(record) }, signal);
 
 /** Writes the plan's next record, after its actions were applied. @returns a warning if a member did not get it */
 export async function recordApplied(
@@ -128,19 +106,7 @@ export async function recordApplied(
   // An outdated profile lacks changes from another computer, so these must not count as seen.
   if (!isProfileOutdated) await markSeen(options, record);
   const failedHosts = await putRecord(members, record, options.signal);
-  if (failedHosts.length === 0) return [];
-  return [
-    warn('record-unwritten', failedHosts, {
-      what: describeFailure(failedHosts),
-      why: t`Without this record, a run from another computer may undo the changes.`,
-      remedy: [
-        t`Check that the disk has room and is writable, then run:`,
-        formatOwnCommand(['replay', options.profileName]),
-      ],
-      isUnmet: true,
-      isUndone: true,
-    }),
-  ];
+  return failedHosts.length === 0 ? [] : [warnOfUnwritten(RECORD_FILE, failedHosts, options.profileName)];
 }
 
 /**
@@ -178,7 +144,7 @@ export async function recordField(
   const replaced = listReplacedValues(previousRecord, settings);
   const record = { ...previousRecord, serial, date, version, profile: settings, replaced };
   const failedHosts = await putRecord(members, record, run.signal);
-  if (failedHosts.length > 0) run.emit({ type: 'note', text: describeFailure(failedHosts) });
+  if (failedHosts.length > 0) run.emit({ type: 'note', text: describeFailure(RECORD_FILE, failedHosts) });
 }
 
 /**

@@ -20,7 +20,9 @@ import { type ConvergeResult, type RoundResult, runPhases } from './phases.ts';
 import { createPlanner, type PlanNow } from './planner.ts';
 import { recordHealthy } from './record-healthy.ts';
 import { findWaitingEdits, withoutWaitingEdits } from './scope.ts';
+import { toSummary } from './summary.ts';
 import { listUndone } from './undone.ts';
+import { shareRecord } from './write-record.ts';
 
 export type { ConvergeResult };
 
@@ -91,7 +93,8 @@ interface NeededEdits {
 async function planAndRun(givenOptions: ConvergeOptions, connections: Connections): Promise<RoundResult | NeededEdits> {
   const { transports, errors } = splitConnections(connections);
   // An operation may change the options before planning, to decide which hosts take part.
-  const options = (await givenOptions.operation.settle?.(givenOptions, transports)) ?? givenOptions;
+  const settled = (await givenOptions.operation.settle?.(givenOptions, transports)) ?? givenOptions;
+  const options = { ...settled, clients: await settled.openClients?.() };
   const unreachableHosts = toUnreachableHosts(pickMembers(options.profile, errors));
   const stamp = formatStamp(options.now());
   const caSource = await options.authority(transports);
@@ -110,8 +113,13 @@ async function planAndRun(givenOptions: ConvergeOptions, connections: Connection
     const planNow: PlanNow = async (...args) => unusedPlans.pop() ?? planner(...args);
     const members = pickMembers(options.profile, transports);
     const result = await runPhases({ options, transports, members, source: caSource, planNow, stamp });
+    const unwritten =
+      result.outcome === 'declined'
+        ? []
+        : await shareRecord(options, members, 'plan' in result ? result.plan : firstPlan);
     if (result.outcome === 'waiting') return result;
-    const missed = listUndone(options.operation, result.plan, options.clients?.warnings);
+    result.summary.push(...toSummary(unwritten));
+    const missed = [...listUndone(options.operation, result.plan, options.clients?.warnings), ...unwritten];
     if (missed.length > 0) result.missed = missed;
     if (result.outcome === 'declined') return result;
     if (result.plan.skipped) return { ...result, skipped: result.plan.skipped.hosts };

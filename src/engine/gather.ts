@@ -17,6 +17,7 @@ import type { TlsCredentials } from '../pki/types.ts';
 import type { Allowed } from '../plan/allowed.ts';
 import { isMove, isPackageUpgrade } from '../plan/allowed.ts';
 import { RECORD_FILE } from '../plan/applied/record.ts';
+import { SHARED_RECORD_FILE } from '../plan/applied/shared-file.ts';
 import { findFormerPorts, withClientPorts } from '../plan/client-ports.ts';
 import type { ControllerState } from '../plan/controller-state.ts';
 import type { DialFact, ObservedCluster, PlanInput } from '../plan/input.ts';
@@ -74,10 +75,11 @@ export async function gather({
     { reverse, dropIns = [], onBegun }: { reverse?: string[]; dropIns?: string[]; onBegun?: () => void },
   ) => {
     const files = embedded ? hostQuestions.files : [...hostQuestions.files, RECORD_FILE, ...dropIns];
+    const paths = embedded ? hostQuestions.paths : [...(hostQuestions.paths ?? []), SHARED_RECORD_FILE];
     try {
       const hostFacts = await gatherFacts(
         transport,
-        { ...hostQuestions, files, reverse, ...upgradeQuestion },
+        { ...hostQuestions, files, paths, reverse, ...upgradeQuestion },
         { signal, onBegun },
       );
       if (!embedded) await countForeignKeys(transport, hostFacts);

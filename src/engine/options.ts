@@ -77,8 +77,12 @@ export interface ConvergeOptions extends JobSecrets {
   jobs?: readonly HostJob[];
   /** How each kind of entry in the journal of unfinished operations is described and finished. */
   journalKinds?: JournalKinds;
-  /** Absent if no client has installed files. */
+  /** Called once the hosts are connected, since the members' record may name more clients than this computer knew. */
+  openClients?(): Promise<ClientUpdater | undefined>;
+  /** The result of `openClients`. Absent if no client has installed files. */
   clients?: ClientUpdater | undefined;
+  /** Gives the members what their shared record lacks, and returns those that failed. Absent for an embedded cluster. */
+  writeSharedRecord?(members: ReadonlyMap<string, Transport>): Promise<string[]>;
   /** Saves a snapshot of the data, once in a run. Absent for an embedded cluster. */
   saveBeforeUpgrade?(run: ConvergeOptions, transports: ReadonlyMap<string, Transport>): Promise<void>;
   /** Called with what a plan was made of. */
@@ -107,7 +111,7 @@ export interface ConvergeOptions extends JobSecrets {
 }
 
 export type ProfileOptions = JobSecrets &
-  Pick<ConvergeOptions, 'profile' | 'connect' | 'service' | 'clients' | 'authority' | 'archives'>;
+  Pick<ConvergeOptions, 'profile' | 'connect' | 'service' | 'openClients' | 'authority' | 'archives'>;
 
 /** An operation extends or replaces a replay. */
 export interface Operation {

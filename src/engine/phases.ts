@@ -34,6 +34,7 @@ import { openAccessVerification } from './verify/access/due.ts';
 import type { AccessResult, AccessVerification } from './verify/access/index.ts';
 import { DATA_DIFFERS, finishComparison, settleEarlierRestart, withEarlierRestart } from './verify/earlier-restart.ts';
 import { verifyRun } from './verify/run.ts';
+import { shareRecord } from './write-record.ts';
 
 export interface ConvergeResult {
   outcome: 'healthy' | 'removed' | 'nothing-to-do' | 'declined';
@@ -221,6 +222,7 @@ async function apply(run: Run, firstPlan: Plan, touched: Set<string>): Promise<A
     plan = withFindings(plan, await recordApplied(options, members, plan));
     return undefined;
   };
+  await shareRecord(options, members, plan);
   const recordAction = plan.actions.find(({ kind }) => kind === 'record-settings');
   if (!plan.waiting) await (recordAction ? performAction(recordAction, options, record) : record());
   const formerUrls = options.operation.formerUrls ?? listAdoptedUrls(controllerState);
@@ -242,6 +244,8 @@ async function begin({ options, members, transports, access }: Run, plan: Plan):
   await settleEarlierRestart(options, plan);
   await options.state.forgetProof();
   await access?.prepare(options, plan, transports);
+  // Other computers learn of a theft or a revocation even if this run fails. The end of the run reports a failed write.
+  await shareRecord(options, members, plan);
 }
 
 async function verify(run: Run, applied: Applied): Promise<RoundResult> {

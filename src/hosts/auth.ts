@@ -123,6 +123,8 @@ export class Login {
       prompts.areHeldBack = true;
       return false;
     }
+    if (offers('password') || offers('keyboard-interactive'))
+      await this.#pauseTimeout(async () => this.#target.beforePassword?.());
     if (offers('password') && this.#passwordTries < TRIES) {
       const password = await this.#askPassword();
       if (password !== undefined) {

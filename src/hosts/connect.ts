@@ -17,6 +17,7 @@ import { Identities } from './identities.ts';
 import { loadSsh2 } from './load-ssh2.ts';
 import { createLocalConnection } from './local.ts';
 import { installLoginKey } from './login-key.ts';
+import type { PasswordGate } from './password-gate.ts';
 import { type AcceptedSecrets, PromptQueue } from './prompter.ts';
 import { SshTransport } from './ssh.ts';
 import { lacksAlgorithm } from './ssh-errors.ts';
@@ -36,6 +37,8 @@ export interface ConnectOptions extends TargetOptions {
   ownKnownHosts: string;
   /** Hosts that a thief may have. They get no connection, not even as jump hosts. */
   listWithheld(): Promise<readonly WithheldHost[]>;
+  /** Shared by all connections of a command. What it has read changes the result of `listWithheld`. */
+  gate?: PasswordGate;
   /** From the environment or a file; tried once on each host. */
   sudoPassword?: string;
   /** The login password comes from the environment or a file, so `questions` supplies it without a prompt. */
@@ -75,9 +78,22 @@ export async function openTransports(
   // The ssh program reads its configuration while ssh2 loads.
   const targets = hosts.map(({ name, address, ssh }) => resolveTarget(name, address, ssh, options));
   for (const target of targets) target.catch(() => undefined); // the connector reports it
-  const open = await createConnector(options, listKnownMembers(hosts, targets, options));
+  const open = createConnector(options, listKnownMembers(hosts, targets, options));
+  const results = await Promise.all(hosts.map((host, index) => open(host, targets[index]).catch(asWizardError)));
+  // The members' record may have added hosts to the list, or let some back in.
+  const withheld = await options.listWithheld();
   const connections = hosts.map(async (host, index) => {
-    const result = await open(host, targets[index]).catch(asWizardError);
+    let result = results[index] as SshTransport | WizardError;
+    if (result instanceof SshTransport || result.code === 'host-withheld') {
+      const target = await targets[index];
+      const refusal = target && (await assertNotWithheld(host, target, withheld, options).catch(asWizardError));
+      if (refusal && result instanceof SshTransport) {
+        await result.close();
+        options.onState?.(host.name, 'failed', refusal.message);
+      }
+      if (refusal) result = refusal;
+      else if (result instanceof WizardError) result = await open(host, targets[index]).catch(asWizardError);
+    }
     if (result instanceof SshTransport) result.logInAgain = ({ mayPrompt }) => logInAgain(host, options, mayPrompt);
     return [host.name, result] as const;
   });
@@ -88,7 +104,18 @@ export async function openTransports(
 async function logInAgain(host: ConnectHost, options: ConnectOptions, mayPrompt: boolean): Promise<SshTransport> {
   const { onState: _onState, onWait: _onWait, ...silentOptions } = options;
   const questions = mayPrompt ? options.questions : { acceptHostKey: async () => false, secret: async () => undefined };
-  return (await createConnector({ ...silentOptions, questions }))(host);
+  return createConnector({ ...silentOptions, questions })(host);
+}
+
+/** Milliseconds for a member's answer, if the command needs only its record. */
+const VISIT_MS = 3000;
+
+/** Logs in to a member only for its record, and without any prompt. */
+function visit(member: ConnectHost, { onEnd: _onEnd, ...options }: ConnectOptions): void {
+  const mayPrompt = false;
+  logInAgain(member, { ...options, acceptNewHostKeys: false, readyMs: VISIT_MS }, mayPrompt)
+    .then((transport) => transport.close())
+    .catch(() => undefined);
 }
 
 /** The members at their last known addresses, where their recorded host keys identify them even after a move. */
@@ -110,15 +137,26 @@ async function listKnownMembers(
 
 /** Connects to one host. @throws WizardError */
 export const openTransport = async (host: ConnectHost, options: ConnectOptions): Promise<Transport> =>
-  (await createConnector(options))(host);
+  createConnector(options)(host);
 
 type Open = (host: ConnectHost, resolving?: Promise<SshTarget>) => Promise<SshTransport>;
 
-async function createConnector(options: ConnectOptions, members?: Promise<KnownMember[]>): Promise<Open> {
+/** The gate learns of each login at once, before its modules have loaded. */
+function createConnector(options: ConnectOptions, members?: Promise<KnownMember[]>): Open {
+  let connector: Promise<Open> | undefined;
+  return (host, resolving) => {
+    connector ??= loadConnector(options, members);
+    const loading = connector;
+    const logIn = async () => (await loading)(host, resolving);
+    return options.gate?.track(host, logIn) ?? logIn();
+  };
+}
+
+async function loadConnector(options: ConnectOptions, members?: Promise<KnownMember[]>): Promise<Open> {
   const { signal, onState: reportState = () => undefined, onEnd, sudoPassword, excludedKey } = options;
   // All hosts share one signal, which is no listener leak.
   if (signal) setMaxListeners(0, signal);
-  const [ssh2, withheld] = await Promise.all([loadSsh2(), options.listWithheld()]);
+  const ssh2 = await loadSsh2();
   const prompter = new PromptQueue(options.questions, signal, options.accepted);
   const session: Session = {
     ssh2,
@@ -200,8 +238,7 @@ async function createConnector(options: ConnectOptions, members?: Promise<KnownM
   return async (host, resolving) => {
     const { name, address, ssh } = host;
     try {
-      const target = await (resolving ?? resolveTarget(name, address, ssh, options));
-      await assertNotWithheld(host, target, withheld, options);
+      const target = await admit(host, await (resolving ?? resolveTarget(name, address, ssh, options)), options);
       reportState(name, 'connecting', `${target.user}@${target.hostname}`);
       // A login to the user's own account on this computer needs no SSH.
       if (!isOwnLogin(target, options)) return await openWithFallback(host, target);
@@ -223,6 +260,17 @@ async function createConnector(options: ConnectOptions, members?: Promise<KnownM
       throw error;
     }
   };
+}
+
+/** @returns the target, which checks again before each password @throws WizardError `host-withheld` */
+async function admit(host: ConnectHost, target: SshTarget, options: ConnectOptions): Promise<SshTarget> {
+  const check = async () => await assertNotWithheld(host, target, await options.listWithheld(), options);
+  await check();
+  const beforePassword = async () => {
+    await options.gate?.wait(host, (member) => visit(member, options));
+    await check();
+  };
+  return { ...target, beforePassword };
 }
 
 /**

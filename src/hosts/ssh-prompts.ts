@@ -80,6 +80,7 @@ export class SshPrompts {
       if (await this.#prompter.acceptHostKey(key)) return 'yes';
       throw createUnknownError(target, key.type, fingerprint);
     }
+    await target.beforePassword?.();
     const secret = await this.#askLoginSecret(prompt);
     // ssh would go on with empty answers, which count towards a lockout.
     if (secret === undefined) throw new Error(t`password: none provided`);

@@ -43,6 +43,8 @@ export interface SshTarget {
   prompts?: { hasSshOnlyKey: () => Promise<boolean>; areHeldBack: boolean };
   /** Receives the user's answer to the offer, at the password prompt, to install an SSH key. Absent for bastions. */
   answerKeyOffer?: AnswerKeyOffer;
+  /** Awaited before an SSH or sudo password is asked for or sent. Rejects for a withheld host. Absent for bastions. */
+  beforePassword?: () => Promise<void>;
   /** A public key, in base64, that is not offered. Absent for bastions. */
   excludedKey?: string | undefined;
   /** Bastions in the order of connection. */

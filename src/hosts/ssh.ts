@@ -270,7 +270,8 @@ export class SshTransport implements Transport {
   }
 
   /** Checks the password without a payload: after a wrong one sudo would read the payload as further attempts. */
-  #getCheckedPassword(options: ExecOptions): Promise<string> {
+  async #getCheckedPassword(options: ExecOptions): Promise<string> {
+    if (this.#sudoPassword === undefined) await this.#target.beforePassword?.();
     const { prompter, sudoPassword } = this.#options;
     // A preset password is checked on all hosts at once. Prompts come one host after another.
     const find = () => this.#findPassword(options);

@@ -3,7 +3,9 @@
 import { WizardError } from '../base/errors.ts';
 import type { CommandIo } from '../frontends/io.ts';
 import type { ConnectHost, ConnectOptions } from '../hosts/connect.ts';
+import { PasswordGate } from '../hosts/password-gate.ts';
 import type { Transport } from '../hosts/transport.ts';
+import { SharedRecord } from './shared-record.ts';
 import { listWithheldHosts, type ProfileAtHand } from './withheld-hosts.ts';
 
 /** Flags of all commands that reach hosts or a CA. */
@@ -19,6 +21,7 @@ export interface AccessOptions {
  * @param access the command's flags; the app has none and prompts for unknown host keys
  * @param run the run's profile, which may not be saved. It is named in the advice for a "withheld" host: one that is
  *   not contacted, because a thief may have it
+ * @param record for a command that writes the shared record, or whose profile may not be saved
  */
 export const buildConnectOptions = (
   io: Pick<CommandIo, 'environment' | 'paths' | 'secrets' | 'stolen'>,
@@ -26,12 +29,14 @@ export const buildConnectOptions = (
   signal: AbortSignal,
   access: AccessOptions = {},
   run?: ProfileAtHand,
+  record = new SharedRecord(io.paths, signal),
 ): ConnectOptions => ({
   questions,
   acceptNewHostKeys: access.acceptNewHostKeys ?? false,
   environment: io.environment,
   ownKnownHosts: io.paths.knownHosts,
-  listWithheld: () => listWithheldHosts(io, run),
+  listWithheld: () => listWithheldHosts(io, record, run),
+  gate: new PasswordGate(record),
   sudoPassword: io.secrets.sudoPassword,
   isPasswordPreset: io.secrets.sshPassword !== undefined,
   accepted: io.secrets.accepted,

@@ -31,6 +31,7 @@ import { createRunId } from '../state/run-id.ts';
 import { markRunning } from '../state/running.ts';
 import { readSecretFile } from '../state/secret-file.ts';
 import { type AccessOptions, buildConnectOptions } from './connect-options.ts';
+import { SharedRecord } from './shared-record.ts';
 import { recordWithheld } from './withheld-hosts.ts';
 
 /** A run as it is asked for: a replay, unless it names another operation. */
@@ -69,7 +70,11 @@ export async function convergeOverSsh(
   const state = new ClusterState(io.paths.state, wantedProfile.name);
   const operation = (await request.operation?.open?.(state)) ?? request.operation ?? REPLAY;
   const jobs = (await io.features?.loadJobs()) ?? [];
-  const connect = buildConnectOptions(io, interaction, signal, access, request);
+  // A host that joins has no record yet.
+  const members = wantedProfile.hosts.filter(({ name }) => !operation.allowed.joining?.includes(name));
+  const clusterBefore = { ...wantedProfile, hosts: members };
+  const shared = new SharedRecord(io.paths, signal, clusterBefore);
+  const connect = buildConnectOptions(io, interaction, signal, access, request, shared);
   const prepare = (profile: Profile) => prepareProfile(profile, { io, request, run, state, operation, jobs, connect });
   const acceptPlan: Interaction['acceptPlan'] = async (plan, changed) => {
     const isAccepted = await interaction.acceptPlan(plan, changed);
@@ -111,6 +116,7 @@ export async function convergeOverSsh(
     lockOwner: `${io.who.user}@${hostname()} (pid ${io.who.pid})`,
     runId: () => createRunId(io.paths.state, hostname(), io.who.pid),
     record: (decided) => saveResolvedSettings(io, request, decided),
+    writeSharedRecord: (transports) => shared.write(clusterBefore, transports),
     async saveBeforeUpgrade(currentRun, transports) {
       snapshotFile ??= await io.features?.saveBeforeUpgrade(io, currentRun, transports, request.snapshotFolder);
     },
@@ -140,7 +146,6 @@ async function prepareProfile(wanted: Profile, context: Context): Promise<Profil
   // During a CA rotation, the profile already names the new CA, but the old one signs until all members trust both.
   const profile = withSigningCa(wanted, await state.cas.rotation());
   const clientAccess = { io: { ...io, signal }, profile, profileName: request.profileName, state, connect };
-  const clients = await io.features?.createClientUpdater(clientAccess, operation);
   const secrets: JobSecrets = {};
   for (const job of jobs) Object.assign(secrets, await job.loadSecrets?.(profile, state, request));
   const archives =
@@ -156,7 +161,7 @@ async function prepareProfile(wanted: Profile, context: Context): Promise<Profil
   return {
     profile,
     archives,
-    clients,
+    openClients: async () => io.features?.createClientUpdater(clientAccess, operation),
     ...secrets,
     connect: (tried) => connectHosts(profile, tried, context),
     service: createMemberService(profile, (host, reason) => emit({ type: 'waiting', host, reason })),

@@ -1,5 +1,6 @@
 /** Health checks for a profile's cluster, with this machine's client certificate and SSH tunnels as fallback. */
 
+import { join } from 'node:path';
 import { ChangedKeyError, describeChangedKeys } from '../base/changed-host-keys.ts';
 import { asWizardError, WizardError } from '../base/errors.ts';
 import { formatCount, formatSome } from '../base/format.ts';
@@ -17,6 +18,8 @@ import { hasOwnAuthority } from '../profile/authority.ts';
 import type { Profile } from '../profile/schema.ts';
 import { openProfile } from '../profile/store.ts';
 import { ClusterState, readMemberAccess } from '../state/cluster.ts';
+import { readIfExists } from '../state/files.ts';
+import { getLastMergePath } from '../state/shared/last-merge.ts';
 import { createDataChecks } from './data-checks.ts';
 import { loadHealthContext } from './health-context.ts';
 import { SshTunnels } from './ssh-tunnels.ts';
@@ -36,7 +39,7 @@ export async function openProfileHealth(io: CommandIo, reference: string): Promi
   let loaded = await openProfile(io, reference);
   let isFirstOpen = true;
   const tunnels = new SshTunnels(io, loaded.profile);
-  return followFiles({
+  const source = await followFiles({
     async open() {
       if (!isFirstOpen) loaded = await openProfile(io, reference);
       isFirstOpen = false;
@@ -48,6 +51,36 @@ export async function openProfileHealth(io: CommandIo, reference: string): Promi
     },
     onClose: () => void tunnels.close(),
   });
+  return withSharedRecord(source, tunnels, join(io.paths.state, loaded.profile.name));
+}
+
+const READ_RECORD_MS = 60_000;
+
+/**
+ * The first sample logs in to the members, and is taken again if their shared record has news. Later news change the
+ * state folder, which the source follows.
+ */
+function withSharedRecord(source: HealthSource, tunnels: SshTunnels, folder: string): HealthSource {
+  const { sample } = source;
+  const readLastMerge = () => readIfExists(getLastMergePath({ folder })).catch(() => undefined);
+  let readAt: number | undefined;
+  source.sample = async () => {
+    if (readAt !== undefined) {
+      const health = await sample();
+      if (performance.now() - readAt < READ_RECORD_MS) return health;
+      readAt = performance.now();
+      void tunnels.mergeRecord(health.members.flatMap(({ name, up }) => (up ? name : [])));
+      return health;
+    }
+    readAt = performance.now();
+    const before = await readLastMerge();
+    const health = await sample();
+    await tunnels.mergeRecord();
+    if ((await readLastMerge()) === before) return health;
+    source.retry?.();
+    return sample();
+  };
+  return source;
 }
 
 async function openOnce(

@@ -4,9 +4,11 @@ import { asWizardError, type ErrorCode, type WizardError } from '../base/errors.
 import type { Member } from '../etcd/members.ts';
 import type { Dial } from '../etcd-client/connect.ts';
 import type { CommandIo } from '../frontends/io.ts';
+import type { ConnectOptions } from '../hosts/connect.ts';
 import type { Transport } from '../hosts/transport.ts';
 import type { Profile } from '../profile/schema.ts';
 import { buildConnectOptions } from './connect-options.ts';
+import { SharedRecord } from './shared-record.ts';
 
 /**
  * Only these failures are retried. Any other has reached sshd, which counts failed logins per address and would in the
@@ -25,12 +27,15 @@ interface Tunnel {
 export class SshTunnels {
   readonly #tunnels = new Map<string, Tunnel>();
   readonly #io: CommandIo;
+  /** Shared by the connections, so that each knows what the other members have said. */
+  #logins: { options: ConnectOptions; record: SharedRecord };
   #profile: Profile;
   #isClosed = false;
 
   constructor(io: CommandIo, profile: Profile) {
     this.#io = io;
     this.#profile = profile;
+    this.#logins = this.#createLogins();
   }
 
   /** Dials a port of the member from its host. */
@@ -51,6 +56,17 @@ export class SshTunnels {
     return (this.#tunnels.get(name) ?? this.#connect(name)).transport;
   }
 
+  /**
+   * Saves what other computers have added to the shared record, as the members had it at their login.
+   * @param names members that are asked again
+   */
+  async mergeRecord(names: readonly string[] = []): Promise<void> {
+    const { record } = this.#logins;
+    const hosts = this.#profile.hosts.filter(({ name }) => names.includes(name));
+    await Promise.allSettled(hosts.map(async (host) => record.read(host, await this.open(host.name))));
+    await record.merge();
+  }
+
   getRefusal(name: string): WizardError | undefined {
     return this.#tunnels.get(name)?.refusal;
   }
@@ -61,7 +77,9 @@ export class SshTunnels {
 
   /** Keeps the connections to the hosts that have not changed. */
   update(profile: Profile): void {
+    const hasChanged = JSON.stringify(profile) !== JSON.stringify(this.#profile);
     this.#profile = profile;
+    if (hasChanged) this.#logins = this.#createLogins();
     for (const [name, tunnel] of this.#tunnels) {
       if (tunnel.host === JSON.stringify(this.#findHost(name))) continue;
       this.#tunnels.delete(name);
@@ -74,6 +92,14 @@ export class SshTunnels {
     for (const tunnel of this.#tunnels.values()) await closeTunnel(tunnel);
   }
 
+  #createLogins() {
+    const io = this.#io;
+    // Every prompt is declined.
+    const questions = { acceptHostKey: async () => false, secret: async () => undefined };
+    const record = new SharedRecord(io.paths, io.signal, this.#profile);
+    return { options: buildConnectOptions(io, questions, io.signal, {}, undefined, record), record };
+  }
+
   #findHost(name: string) {
     return this.#profile.hosts.find((each) => each.name === name);
   }
@@ -81,11 +107,8 @@ export class SshTunnels {
   #connect(name: string): Tunnel {
     const host = this.#findHost(name);
     if (host === undefined) throw new RangeError(`no host ${name}`);
-    // Every prompt is declined.
-    const questions = { acceptHostKey: async () => false, secret: async () => undefined };
-    const transport = import('../hosts/connect.ts').then(({ openTransport }) =>
-      openTransport(host, buildConnectOptions(this.#io, questions, this.#io.signal)),
-    );
+    const { options } = this.#logins;
+    const transport = import('../hosts/connect.ts').then(({ openTransport }) => openTransport(host, options));
     const tunnel: Tunnel = { host: JSON.stringify(host), transport };
     transport.catch((thrown: unknown) => {
       const error = asWizardError(thrown);

@@ -10,6 +10,7 @@ import type { WithheldHost } from '../hosts/withheld.ts';
 import type { LoadedProfile } from '../profile/store.ts';
 import type { ClusterState } from '../state/cluster.ts';
 import { listClusters, readWithheld, saveHostFile, type WithheldRecord } from '../state/withheld.ts';
+import type { SharedRecord, Suspect } from './shared-record.ts';
 
 type WithheldIo = Pick<CommandIo, 'paths' | 'stolen'>;
 
@@ -24,19 +25,38 @@ export interface ProfileAtHand {
  * Lists the withheld hosts of every cluster on this computer, because the same host may be reached through another
  * profile, or without one.
  */
-export async function listWithheldHosts(io: WithheldIo, run?: ProfileAtHand): Promise<WithheldHost[]> {
+export async function listWithheldHosts(
+  io: WithheldIo,
+  shared: SharedRecord,
+  run?: ProfileAtHand,
+): Promise<WithheldHost[]> {
+  // Saves what other computers have reported.
+  const suspects = (await shared.merge()).map(describeSuspect);
   const clusters = await listClusters(io.paths);
   const lists = clusters.map(async (cluster) => {
     const ownRun = run?.profile.profile.name === cluster ? run : undefined;
     const records = await readWithheld(io.paths, cluster, ownRun?.profile.profile.hosts);
     return records.map((record) => describeRecord(record, ownRun?.profileName));
   });
-  const recorded = (await Promise.all(lists)).flat();
+  const recorded = [...(await Promise.all(lists)).flat(), ...suspects];
   // A host that the user reports as stolen in this run is not recorded yet.
   if (io.stolen === undefined) return recorded;
   const { cluster, host, profileName } = io.stolen;
   return [...recorded, describeRecord({ cluster, host, isSaved: true, isMember: true }, profileName)];
 }
+
+const describeSuspect = ({ cluster, host, reportedBy }: Suspect): WithheldHost => ({
+  ...host,
+  // A successor may have the name.
+  isMember: false,
+  why: t`${reportedBy} lists ${host.name} (${host.address}) as stolen. Most members have not confirmed that.`,
+  next: [
+    t`If it was stolen, remove it:`,
+    `etcd-wizard member remove ${quote(cluster)} ${host.name}`,
+    t`If you let it back in on another computer, run a replay there. If you never reported it, ${reportedBy} may be compromised:`,
+    `etcd-wizard certs rotate-ca ${quote(cluster)} --stolen`,
+  ],
+});
 
 function describeRecord(record: WithheldRecord, profileName: string | undefined): WithheldHost {
   const { cluster, host, isSaved, isMember, file } = record;

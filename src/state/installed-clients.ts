@@ -21,7 +21,14 @@ export const installedClients = z.array(
     /** The account that `handoff etcdctl --install --user` named. */
     user: z.string().regex(LOGIN_NAME).optional(),
     /** Absent if the program needs none. */
-    certificate: z.object({ client: printableWord, fingerprint: printableWord, notAfter: z.number() }).optional(),
+    certificate: z
+      .object({
+        client: printableWord,
+        fingerprint: printableWord,
+        notBefore: z.number().optional(),
+        notAfter: z.number(),
+      })
+      .optional(),
     /** Fingerprints of the trusted CAs, sorted. Absent if they are not known. */
     cas: z.array(printableWord).optional(),
     /** Absent if no installed file names them. */

@@ -9,6 +9,7 @@ import { parse, stringify } from 'yaml';
 import { groupBy } from '../../src/base/group.ts';
 import { parseEnvironmentFile } from '../../src/etcd/environment-file.ts';
 import { RECORD_FILE } from '../../src/plan/applied/record.ts';
+import { SHARED_RECORD_FILE } from '../../src/plan/applied/shared-file.ts';
 import { readStaticPod } from '../../src/runtimes/static-pod/manifest.ts';
 import { findFreePorts } from '../../src/sandbox/ports.ts';
 import { ClusterState } from '../../src/state/cluster.ts';
@@ -320,6 +321,13 @@ export class FakeCluster extends Home {
     if (args[0] === RECORD_FILE && input.length > 0) {
       this.hosts[name].files.set(RECORD_FILE, { text: input.toString(), mode: '0600' });
       return {};
+    }
+    if (args[0] === SHARED_RECORD_FILE) {
+      const { files } = this.hosts[name];
+      if (input.length > 0) files.set(SHARED_RECORD_FILE, { text: input.toString(), mode: '0644' });
+      return input.length > 0
+        ? {}
+        : { code: files.has(SHARED_RECORD_FILE) ? 0 : 1, stdout: files.get(SHARED_RECORD_FILE)?.text };
     }
     const { name: host, part: interrupted = '', controller } = this.#interruption ?? {};
     if (host === name && script.includes(interrupted)) controller?.abort();

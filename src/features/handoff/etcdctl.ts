@@ -17,11 +17,12 @@ import type { Profile } from '../../profile/schema.ts';
 import { reportDeclined } from '../../runner/confirm.ts';
 import { getLayout } from '../../runtimes/index.ts';
 import type { Layout } from '../../runtimes/layout.ts';
-import { ClusterState } from '../../state/cluster.ts';
+import type { ClusterState } from '../../state/cluster.ts';
 import type { Bundle, HandoffOptions } from './check.ts';
 import { listEndpoints, recordInstall } from './connect/copies.ts';
 import { gatherFileFacts, type Install, installOnHosts, isInstalled } from './install.ts';
 import { BUNDLE, bundleFolders, isOurScript, PROFILE_SCRIPT, renderProfileScript } from './render/etcdctl.ts';
+import { shareInstall } from './share-install.ts';
 import testTemplate from './test-etcdctl.sh';
 
 /** $1 is a login name. Prints its group, and fails for an unknown account. */
@@ -78,8 +79,7 @@ export async function installEtcdctl(
     verify: (transport) => testEtcdctl(io, transport, user),
   });
   if (changed === 'declined') return reportDeclined(io);
-  if (user !== undefined) {
-    const state = new ClusterState(io.paths.state, profile.name);
+  const save = async (state: ClusterState) => {
     const issued = await state.issued();
     for (const host of changed) {
       const pem = sent?.credentials?.certPem ?? issued[`${host}/client`]?.certificatePem;
@@ -87,9 +87,10 @@ export async function installEtcdctl(
       await state.clientLog.add(pem, t`${user} on ${host}`);
       await recordInstall(state, { kind: 'etcdctl', host, user, endpoints: listEndpoints(profile) }, pem);
     }
-  }
+  };
+  const isShared = user === undefined || (await shareInstall(io, profile, profileArg, access, save));
   if (io.flags.json) io.out(formatJsonLine({ changed, problems: problems.map(cleanLine) }));
-  return problems.length === 0 ? EXIT.ok : EXIT.failed;
+  return problems.length === 0 && isShared ? EXIT.ok : EXIT.failed;
 }
 
 type SentClient = Pick<Bundle, 'client' | 'credentials'>;

@@ -53,6 +53,7 @@ import { renderKubeadm } from './render/kubeadm.ts';
 import { assertPatroniCanConnect, renderPatroni } from './render/patroni.ts';
 import { getInstallPlace } from './render/places.ts';
 import { renderPrometheus } from './render/prometheus.ts';
+import { shareInstall } from './share-install.ts';
 
 const RENDER = {
   etcdctl: renderEtcdctl,
@@ -108,8 +109,7 @@ export async function runHandoff(
     { profile, kind, bundle, settings: settingsFile, password, ...consumer },
     options,
   );
-  if (installed.changed !== 'declined') {
-    const state = new ClusterState(io.paths.state, profile.name);
+  const save = async (state: ClusterState) => {
     const earlierInstalls = await state.installedClients.read();
     for (const { name: host } of consumer.hosts) {
       // The endpoints that are recorded for the host stay the same if this format writes no file that names them.
@@ -117,9 +117,10 @@ export async function runHandoff(
       const endpoints = settingsFile && format !== 'alerts' ? listEndpoints(profile) : earlierEndpoints;
       await recordInstall(state, { kind, host, endpoints }, bundle?.credentials?.certPem);
     }
-  }
+  };
+  const isShared = installed.changed === 'declined' || (await shareInstall(io, profile, profileArg, options, save));
   printHandoff(io, kind, options, { ...handoff, installed });
-  return installed.ok ? EXIT.ok : EXIT.failed;
+  return installed.ok && isShared ? EXIT.ok : EXIT.failed;
 }
 
 /** A cluster that is not set up from this computer, or that the user does not want contacted, only gets its job printed. */

@@ -29,6 +29,7 @@ import { openCluster, type PackedCluster, sealCluster } from '../../state/pack.t
 import { type StateFiles, selectFiles } from '../../state/packed-files.ts';
 import { readStateFiles } from '../../state/read-state-files.ts';
 import { readSecretFile } from '../../state/secret-file.ts';
+import { forgetLastMerge } from '../../state/shared/last-merge.ts';
 import { checkPackedSecrets } from '../handoff/connect/secrets.ts';
 import { isNewerPack, replaceState } from './newer-pack.ts';
 import { describeGaps } from './pack-gaps.ts';
@@ -242,6 +243,7 @@ export async function savePacked(
 ): Promise<string> {
   const state = new ClusterState(io.paths.state, name);
   if (saved && saved.text !== text) await writeAtomic(store.getBackupPath(name), saved.text, 0o600);
+  await forgetLastMerge(state);
   if (isUpdate) await replaceState(state, name, files);
   // `saveText` below refuses a name that is taken.
   if (saved && !saved.isLinked) await store.delete(name);

@@ -12,6 +12,7 @@ import { CURRENT, getProgramLink, PROGRAM_FOLDER, PROGRAMS } from '../../etcd/re
 import { planRestoreCleanup } from '../../plan/abandoned-restore.ts';
 import { planAction } from '../../plan/action.ts';
 import { findRecord, RECORD_FILE } from '../../plan/applied/record.ts';
+import { SHARED_RECORD_FILE } from '../../plan/applied/shared-file.ts';
 import { type Findings, flattenFindings, note, stop, warn } from '../../plan/finding.ts';
 import { planJobRemovals } from '../../plan/host-jobs.ts';
 import { planGuardRemoval } from '../../plan/package-guard.ts';
@@ -128,7 +129,8 @@ function planHost({ input }: ClusterView, view: HostView): Action[] {
     ...planJobRemovals(input, view, t`Part of the uninstall.`, { endsEverywhere: true }),
     ...removal.steps.flatMap((step) => planAction('mend', name, { ...step, id: `${step.id}:${name}` })),
     // In kubeadm's layout, single files are moved instead of the whole certificate folder.
-    ...moveAside([...(versionedFolder ? [certificateRoot] : files), layout.revocations, ...removal.files, RECORD_FILE]),
+    ...moveAside([...(versionedFolder ? [certificateRoot] : files), layout.revocations, ...removal.files]),
+    ...moveAside([RECORD_FILE, SHARED_RECORD_FILE]),
     ...(reload.length > 0
       ? planAction('mend', name, {
           id: `daemon-reload:${name}`,

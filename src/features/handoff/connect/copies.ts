@@ -54,10 +54,13 @@ export async function listCopies(profile: Profile, state: ClusterState): Promise
   const savedState = await state.read();
   const isRevoked = ({ isRevoked: wasRevoked, certificate }: InstalledClient): boolean => {
     if (wasRevoked) return true;
-    const issued = log.find(({ fingerprint }) => fingerprint === certificate?.fingerprint);
-    if (issued === undefined) return false;
+    if (certificate === undefined) return false;
+    // The log lacks a certificate that another computer has issued.
+    const issued = log.find(({ fingerprint }) => fingerprint === certificate.fingerprint);
     const revoked = savedState.resolved?.revoked?.filter(({ hasLeft }) => !hasLeft) ?? [];
-    return revoked.some(({ serial, fingerprint }) => serial === issued.serial || fingerprint === issued.fingerprint);
+    return revoked.some(
+      ({ serial, fingerprint }) => serial === issued?.serial || fingerprint === certificate.fingerprint,
+    );
   };
   const copies: Copy[] = connected.flatMap(({ kind, client }) => {
     // A record with a `user` is from `handoff etcdctl --install --user`, and is handled below.
@@ -126,7 +129,9 @@ export function tryInspect(pem: string | undefined) {
 export function describeCertificate(pem: string | undefined): InstalledClient['certificate'] {
   const [leaf] = tryInspect(pem);
   const client = leaf?.commonName ?? leaf?.organization;
-  return leaf && client ? { client, fingerprint: leaf.fingerprint, notAfter: leaf.notAfter } : undefined;
+  return leaf && client
+    ? { client, fingerprint: leaf.fingerprint, notBefore: leaf.notBefore, notAfter: leaf.notAfter }
+    : undefined;
 }
 
 export const listFingerprints = (pem: string | undefined): string[] =>
@@ -158,7 +163,9 @@ export function isOutdated(copy: Copy, profile: Profile, savedState: ControllerS
   if (record.endpoints && !isDeepStrictEqual(record.endpoints, listEndpoints(profile))) return true;
   if (client === undefined) return false;
   const current = describeCertificate(findCurrentCertificate(copy, savedState));
-  if (record.certificate?.fingerprint !== current?.fingerprint) return true;
+  // A newer certificate is from another computer, and stays.
+  const isNewer = (record.certificate?.notBefore ?? 0) > (current?.notBefore ?? 0);
+  if (record.certificate?.fingerprint !== current?.fingerprint && !isNewer) return true;
   // Unknown CAs are assumed to be current, except during a CA rotation.
   if (record.cas === undefined) return savedState.rotation !== undefined;
   return !isDeepStrictEqual(record.cas, cas);

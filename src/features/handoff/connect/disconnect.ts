@@ -22,8 +22,9 @@ import {
 } from '../../../profile/consumers.ts';
 import type { ProfileFile } from '../../../profile/schema.ts';
 import { openProfile, ProfileStore } from '../../../profile/store.ts';
-import { type AccessOptions, buildConnectOptions } from '../../../runner/connect-options.ts';
+import { type AccessOptions, buildConnectOptions, withTransports } from '../../../runner/connect-options.ts';
 import { createOwnFileError } from '../../../runner/profile-edit.ts';
+import { SharedRecord } from '../../../runner/shared-record.ts';
 import { createEmptyPlan, runStandalone, withMembers } from '../../../runner/standalone.ts';
 import { ClusterState } from '../../../state/cluster.ts';
 import { type Copy, needsCertificate } from './copies.ts';
@@ -70,10 +71,15 @@ export async function disconnect(
     throw createOwnFileError(loaded, [t`Remove these hosts under consumers in the file, then run:`, command]);
 
   const state = new ClusterState(io.paths.state, profile.name);
+  const shared = new SharedRecord(io.paths, run.signal, profile);
+  const connect = buildConnectOptions(io, run.interaction, run.signal, options, undefined, shared);
+  const connected = listConnected(profile).find((each) => each.kind === kind);
+  const isSetUp = (await state.read()).bootstrappedAt !== undefined;
+  // Only the members' record shows what another computer has copied with `--install`. A login reads it.
+  if (changesProfile && isSetUp && !connected) await withTransports(profile.hosts, connect, async () => undefined);
   const records = (await state.installedClients.read()).filter(
     (record) => record.kind === kind && hosts.some((host) => host.name === record.host),
   );
-  const connected = listConnected(profile).find((each) => each.kind === kind);
   const client = connected?.client ?? records[0]?.certificate?.client ?? getOwnClient(kind);
   // A copy is a client's files on one host. A host without a record gets one too, because another computer may have installed it.
   const copies = hosts.flatMap((host): Copy[] => {
@@ -90,7 +96,6 @@ export async function disconnect(
       record,
     }));
   });
-  const connect = buildConnectOptions(io, run.interaction, run.signal, options);
   // No member is connected yet, so the disconnector opens all connections itself. That is why the last arguments here
   // and of `extendPlan` are empty.
   const disconnector = new Disconnector(
@@ -103,7 +108,7 @@ export async function disconnect(
     const edits = changesProfile ? planProfileEdit(title, hosts) : [];
     plan.actions.push(...edits);
     const hadCertificate = copies.some((copy) => copy.client !== undefined && (connected || copy.record));
-    const revokes = changesProfile && hadCertificate && (await state.read()).bootstrappedAt !== undefined;
+    const revokes = changesProfile && hadCertificate && isSetUp;
     if (revokes) plan.findings.push(warnOfRevocation(client, stayingHosts));
     run.emit({ type: 'plan', plan });
     const listMissed = () => disconnector.warnings.flatMap(({ id, isUndone }) => (isUndone ? id : []));
@@ -115,6 +120,7 @@ export async function disconnect(
     if (!(await run.interaction.acceptPlan(plan, isShownAgain))) return DECLINED;
     // The set receives the hosts that were changed, which this command does not need.
     await disconnector.apply(run, plan, formatStamp(Date.now()), new Set());
+    await shared.prepareChange(profile);
     // The record of a revoked copy stays as it is, in case the host returns to the profile.
     await state.installedClients.save(
       records.filter(({ isRevoked }) => !isRevoked).map((each) => ({ ...each, isGone: true })),
@@ -127,9 +133,9 @@ export async function disconnect(
         const { profile: editedProfile } = await openProfile(io, name);
         const change = { state, profile: editedProfile, path: ['consumers', kind], version: io.version };
         // The members' record of the profile is updated too. If no member can be reached, the next replay does that.
-        await withMembers(editedProfile, connect, run, (members) => recordField(members, change, run)).catch(
-          () => undefined,
-        );
+        await withMembers(editedProfile, connect, run, (members) =>
+          recordField(members, change, run).then(() => shared.write(profile, members)),
+        ).catch(() => undefined);
         return undefined;
       });
 

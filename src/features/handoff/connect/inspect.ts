@@ -37,6 +37,8 @@ export interface Inspection extends ProgramHost {
   hostFiles?: RemoteFile[] | undefined;
   /** The certificate that the host has now, if it is this client's and from this cluster's CA. */
   certificate: CertificateInfo | undefined;
+  /** The PEM of `certificate`, if that stays because it is newer than this computer's. */
+  keptCertificate: string | undefined;
   /** The host has a CA file, and it gains a CA. */
   hasNewCa: boolean;
   /** The host has the program's settings file, and it changes. */
@@ -125,6 +127,7 @@ export async function inspectCopy(
   return {
     ownFiles: uniq([settingsPath, ...settings.map(({ path }) => path), ...tlsPaths]).filter(exists),
     certificate,
+    keptCertificate: keepsInstalledPair ? installedPem : undefined,
     copy,
     host,
     transport,

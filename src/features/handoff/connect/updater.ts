@@ -256,11 +256,11 @@ export class CopyUpdater implements ClientUpdater {
     const { profile, state } = this.#run;
     const [clusterRecords, cas] = await Promise.all([state.read(), listClientCas(state)]);
     const records: InstalledClient[] = [];
-    for (const { copy, user, hasSettings, wasRemovedByUser } of this.#inspections) {
+    for (const { copy, user, hasSettings, wasRemovedByUser, keptCertificate } of this.#inspections) {
       const { kind, host, record } = copy;
       const pem = wasRemovedByUser ? undefined : findCurrentCertificate(copy, clusterRecords);
-      const certificate = describeCertificate(pem);
-      if (pem !== undefined && certificate?.fingerprint !== record?.certificate?.fingerprint) {
+      const certificate = describeCertificate(keptCertificate ?? pem);
+      if (pem !== undefined && !keptCertificate && certificate?.fingerprint !== record?.certificate?.fingerprint) {
         // Only etcdctl's copies from `--install` record a user.
         const place = record?.user === undefined ? t`${kind} on ${host.address}` : t`${user} on ${host.name}`;
         await state.clientLog.add(pem, place);
