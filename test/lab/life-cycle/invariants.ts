@@ -50,7 +50,8 @@ export async function expectNoEmptyVoter({ lab, votes }: Cluster, voterIds?: rea
 
 /** All members are down before the first one starts, so each has to come back without the help of a running cluster. */
 export async function expectRestartAtOnce(cluster: Cluster): Promise<void> {
-  await Promise.all(cluster.members.map((host) => host.sh('systemctl stop etcd')));
+  // The unit gives etcd a minute to stop, before systemd kills it.
+  await Promise.all(cluster.members.map((host) => host.sh('systemctl stop etcd', { timeoutMs: 90_000 })));
   await Promise.all(cluster.members.map((host) => host.sh('systemctl start --no-block etcd')));
   await cluster.waitForMembers();
   await expectWrites(cluster);
