@@ -2,6 +2,7 @@
 import { arm64Obstacle } from '../../scripts/prerequisites.mjs';
 import { packContainerRuntime } from '../setup/container-runtime.ts';
 import { etcdBinaries } from '../setup/etcd.ts';
+import { buildCrictl } from '../setup/go-programs.ts';
 import { ALWAYS, type Need, DOWNLOADS as SHARED_DOWNLOADS } from '../setup/needs.ts';
 import { hasNodePackage } from '../setup/node-package.ts';
 import { must } from '../setup/process.ts';
@@ -51,6 +52,7 @@ export const DOWNLOADS: Need[] = [
   [/\bdocker: /, () => dockerLayer('trixie')],
   ...PACKAGES.map((name): Need => [new RegExp(`'${name}'`), () => extraRepository('bookworm', name)]),
   [/MAIL_SERVER/, () => extraRepository('bookworm', ...MAIL_SERVER)],
+  [/buildCrictl\(/, buildCrictl],
   [/packContainerRuntime\(/, prepareContainerRuntime],
   [/windowsDisk\(/, () => process.arch === 'x64' && windowsDisk()],
   [/arm64Obstacle\(/, prepareArm64],

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { parse, stringify } from 'yaml';
 import PULL_IMAGE from '../../src/engine/apply/pull-image.sh';
+import { buildCrictl } from '../setup/go-programs.ts';
 import { must, start } from '../setup/process.ts';
 import type { Host } from './host.ts';
 import { readVersion } from './kubeadm.ts';
@@ -32,12 +33,13 @@ async function editProfile(fields: object): Promise<void> {
   await writeFile(path, stringify({ ...profile, etcd: { ...profile.etcd, ...fields } }));
 }
 
-describe.skipIf(!hasKubelet)('an image that cannot be pulled', { timeout: 900_000 }, () => {
+describe.skipIf(!hasKubelet).each(['ctr', 'crictl'])('an image that %s cannot pull', { timeout: 900_000 }, (tool) => {
   beforeAll(async () => {
     version = await readVersion('3.5');
     lab = await Lab.start({ hosts: 1, etcd: '3.5' });
     host = lab.host(0);
     await installKubelet(host, `registry.k8s.io/etcd:${version}-0`);
+    if (tool === 'crictl') await host.write('/usr/bin/crictl', await readFile(await buildCrictl()), { mode: 0o755 });
   }, 600_000);
   afterAll(() => lab?.stop());
 
@@ -47,6 +49,7 @@ describe.skipIf(!hasKubelet)('an image that cannot be pulled', { timeout: 900_00
     const before = await host.tree('/etc', '/var/backups');
     const printed = await runWizard(lab, 'replay homelab --yes', 1);
     expect(await host.tree('/etc', '/var/backups')).toBe(before);
+    expect(printed).toMatch(tool === 'crictl' ? /msg="pulling image: .*refused/s : /ctr: .*refused/s);
     const [offer] = /etcd: \{[^}]*\}/.exec(printed) ?? expect.fail(printed);
     await editProfile(parse(offer.replaceAll(/\s+/g, ' ')).etcd);
     await runWizard(lab, 'replay homelab --yes');

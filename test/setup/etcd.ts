@@ -5,8 +5,8 @@
 import { rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { NATIVE_ARCH, unpackPackages } from './apt.ts';
-import { buildEtcd } from './build-etcd.ts';
 import { once } from './cache.ts';
+import { buildEtcd } from './go-programs.ts';
 
 export interface EtcdBinaries {
   etcd: string;

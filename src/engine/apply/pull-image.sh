@@ -25,7 +25,8 @@ has_kubelet_login() {
 if cri images >/dev/null 2>&1; then
   cri inspecti -q "$1" >/dev/null 2>&1 || cri pull "$1" || {
     ! has_kubelet_login || exit 71
-    cri images | awk 'NR > 1 { print "@image " $1 ":" $2 }'
+    # The last line of the errors has to stay the pull's.
+    cri images 2>/dev/null | awk 'NR > 1 { print "@image " $1 ":" $2 }'
     exit 70
   }
 elif images=$(containers list -q 2>/dev/null); then
