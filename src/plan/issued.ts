@@ -42,8 +42,10 @@ export function listIssued(input: Sources): IssuedCertificate[] {
     const certificate = tryInspect(input, pem);
     return certificate ? { ...certificate, client } : [];
   });
+  const obsolete = listObsoleteFingerprints(input);
   const ofClients = [...onThisComputer, ...clientLog, ...(record?.clients ?? [])].flatMap(
-    ({ client, serial, fingerprint, notAfter }) => (serial ? { client, serial, fingerprint, notAfter } : []),
+    ({ client, serial, fingerprint, notAfter }) =>
+      serial && !obsolete.includes(fingerprint) ? { client, serial, fingerprint, notAfter } : [],
   );
   return [
     // The last entry wins, because a record of an earlier release has no client names.
@@ -51,6 +53,19 @@ export function listIssued(input: Sources): IssuedCertificate[] {
     ...uniqBy(ofClients, ({ client, serial }) => `${client} ${serial}`),
   ];
 }
+
+/** The client certificates of CAs that members no longer accept. A new CA may use their serial numbers again. */
+function listObsoleteFingerprints(input: Sources): string[] {
+  const trustedCas = listTrustedCas(input);
+  const formerCas = (input.state.formerCas ?? []).flatMap((pem) => inspectChain(input, pem));
+  const keyIds = formerCas
+    .filter((each) => !trustedCas.some((ca) => ca.publicKey === each.publicKey || chainsTo(each, ca, formerCas)))
+    .flatMap(({ subjectKeyId }) => subjectKeyId ?? []);
+  return (input.clientLog ?? []).flatMap((each) => (keyIds.includes(each.issuerKeyId ?? '') ? each.fingerprint : []));
+}
+
+const listTrustedCas = (input: Sources): CertificateInfo[] =>
+  Object.values(input.state.ca).flatMap(({ certificatePem }) => inspectChain(input, certificatePem));
 
 /** The part of the list that goes into the record's `members`. */
 export const pickMemberCertificates = (issued: readonly IssuedCertificate[]): MemberCertificate[] =>
@@ -80,7 +95,7 @@ function readFromHost(input: Sources, member: string, facts: HostFacts): MemberC
   // Members that were set up by other means often share their certificates.
   if (input.state.adopted?.[member]) return [];
   const { certificates } = getLayout(input.profile, { name: member, init: facts.init });
-  const issuers = Object.values(input.state.ca).flatMap(({ certificatePem }) => inspectChain(input, certificatePem));
+  const issuers = listTrustedCas(input);
   return Object.entries(certificates).flatMap(([role, { cert }]) => {
     const [leaf, ...chain] = inspectChain(input, facts.files[cert]?.content ?? '');
     return leaf && issuers.some((ca) => chainsTo(leaf, ca, chain)) ? toMemberCertificate(member, role, leaf) : [];

@@ -115,7 +115,7 @@ export const getRevocations = memoizeRecent(1, (cluster: ClusterView): Revocatio
 });
 
 /** @returns whether a port would accept a certificate of these CAs without the CRL */
-export function createTrustCheck(cluster: ClusterView) {
+function createTrustCheck(cluster: ClusterView) {
   // A former CA may be an intermediate below a trusted one. Members then still accept that former CA's certificates.
   const intermediates = [...Object.values(cluster.cas).flat(), ...cluster.formerCas].filter(
     ({ issuer, subject }) => issuer !== subject,
@@ -126,7 +126,7 @@ export function createTrustCheck(cluster: ClusterView) {
     return issuers.some((issuer) => trustedCas.some((ca) => chainsTo(issuer, ca, intermediates)));
   };
   const trustedByPort = { client: getTrustedCas(cluster, 'client'), peer: getTrustedCas(cluster, 'peer') };
-  return (port: Anchor, { authorities }: Pick<RevokedCertificate, 'authorities'>): boolean =>
+  return (port: Anchor, { authorities }: RevokedCertificate): boolean =>
     authorities.some((id) => isTrusted(id, trustedByPort[port]));
 }
 

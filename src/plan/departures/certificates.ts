@@ -9,7 +9,7 @@ import { checkHostCertificates, isDue } from '../certificates.ts';
 import type { RevokedCertificate } from '../controller-state.ts';
 import type { IssuedCertificate } from '../issued.ts';
 import { listLeafSpecs } from '../leaves.ts';
-import { createTrustCheck, identifyAuthority, listRevoked } from '../revocation.ts';
+import { identifyAuthority, listRevoked } from '../revocation.ts';
 import { type ClusterView, getTrustedCas, type HostView } from '../view.ts';
 import { type Holders, listStayingMembers } from './holders.ts';
 
@@ -38,11 +38,9 @@ export function findDepartures(
     leavingName === undefined ? [] : hosts.filter(({ name }) => [leavingName, ...joining].includes(name));
   const keptSerials = successors.flatMap((view) => listKeptSerials(cluster, view));
   const revokedSerials = listRevoked(cluster).map(({ serial }) => serial);
-  const wouldAccept = createTrustCheck(cluster);
   const candidates = [...ofHolders, ...listJoinCopies(cluster, issued, holders), ...leftovers]
     .filter(({ serial, notAfter }) => notAfter > input.now && ![...keptSerials, ...revokedSerials].includes(serial))
-    .map((each) => toEntry(cluster, each))
-    .filter((each) => wouldAccept('client', each) || wouldAccept('peer', each));
+    .map((each) => toEntry(cluster, each));
   const revoked = uniqBy(candidates, ({ serial }) => serial);
   const unknown = holders.members.filter(
     (name) => issued.every(({ member }) => member !== name) && hosts.every((view) => view.name !== name),
@@ -55,13 +53,9 @@ export function findDepartures(
 const isManagedByKubeadm = ({ hosts }: ClusterView): boolean => hosts.some(({ isControlPlane }) => isControlPlane);
 
 function toEntry(cluster: ClusterView, { serial, member, client, fingerprint }: IssuedCertificate): RevokedCertificate {
-  const { input, anchors, formerCas } = cluster;
+  const { input, anchors } = cluster;
   const ports = member === undefined ? (['client'] as const) : anchors;
-  const trustedCas = ports.flatMap((port) => getTrustedCas(cluster, port));
-  // A new CA may use the serial numbers of a former one again.
-  const { issuerKeyId } = input.clientLog?.find((each) => each.fingerprint === fingerprint) ?? {};
-  const formerIssuers = formerCas.filter(({ subjectKeyId }) => issuerKeyId && subjectKeyId === issuerKeyId);
-  const authorities = (formerIssuers.length > 0 ? formerIssuers : trustedCas).map(identifyAuthority);
+  const authorities = ports.flatMap((port) => getTrustedCas(cluster, port)).map(identifyAuthority);
   const holder = member === undefined ? { client, fingerprint } : { member };
   return { serial, ...holder, authorities, at: input.now, hasLeft: true };
 }

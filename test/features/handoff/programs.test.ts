@@ -172,9 +172,9 @@ variant('keeps a client that another program uses', async () => {
   );
 });
 
-variant('reports a removal as not done if its second plan is declined', async () => {
+variant('reports a removal as not done if its last plan is declined', async () => {
   await run('handoff k3s lab --hosts pi1 --no-check');
-  const { code } = await cluster.run(['handoff', 'remove', 'lab', 'k3s'], { isTyped: true, input: 'y\nn\n' });
+  const { code } = await cluster.run(['handoff', 'remove', 'lab', 'k3s'], { isTyped: true, input: 'y\ny\nn\n' });
   expect(code).toBe(4);
   expect(await list()).toMatchObject([{ name: 'k3s', files: [] }]);
 });

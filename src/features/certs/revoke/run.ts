@@ -179,7 +179,7 @@ function countUnrevocable(client: string, records: ClientRecords, now: number): 
   const { revocable, logEntries, alreadyRevoked, issuedCount } = records;
   const withSerial = new Set([...revocable, ...alreadyRevoked].map(({ fingerprint }) => fingerprint));
   const withoutSerial = logEntries.filter(
-    ({ fingerprint, notAfter }) => notAfter > now && !withSerial.has(fingerprint),
+    ({ serial, fingerprint, notAfter }) => serial === undefined && notAfter > now && !withSerial.has(fingerprint),
   );
   const recorded = [...revocable, ...logEntries, ...alreadyRevoked.filter((each) => each.client === client)];
   const unrecordedCount = issuedCount - new Set(recorded.flatMap(({ fingerprint }) => fingerprint ?? [])).size;

@@ -5,20 +5,14 @@ import { formatOwnCommand } from '../../../base/suggested-command.ts';
 import { beginRevocation } from '../../../engine/record-run.ts';
 import type { CommandIo } from '../../../frontends/io.ts';
 import type { RunEnd } from '../../../frontends/run-types.ts';
-import { listUnmet } from '../../../plan/finding.ts';
 import type { RunContext } from '../../../plan/interaction.ts';
-import type { Action, Plan } from '../../../plan/types.ts';
+import type { Plan } from '../../../plan/types.ts';
 import type { ClientKind } from '../../../profile/consumers.ts';
 import { ownFields } from '../../../profile/owned-fields.ts';
 import { openProfile } from '../../../profile/store.ts';
 import type { AccessOptions } from '../../../runner/connect-options.ts';
 import { convergeOverSsh } from '../../../runner/converge.ts';
 import { ClusterState } from '../../../state/cluster.ts';
-
-const isPartOfRevocation = (action: Action): boolean =>
-  action.kind === 'files'
-    ? action.files.every(({ content }) => content.kind === 'revocations')
-    : ['issue-client', 'import-client', 'client-files'].includes(action.kind);
 
 /** If the cluster cannot take part now, the revocation stays in the journal, and the next replay completes it. */
 export async function revokeDropped(
@@ -29,13 +23,8 @@ export async function revokeDropped(
 ): Promise<Pick<RunEnd, 'summary' | 'undone'>> {
   const profile = await openProfile(io, profileName);
   const operation = { owns: ownFields(['consumers', options.program]), allowed: { postpones: true as const } };
-  const acceptPlan = async (plan: Plan) => {
-    // A disconnect does not start a cluster that is down.
-    if (plan.state !== 'running') return false;
-    // The user has accepted the revocation with the first plan, but no restart or other change.
-    const isAccepted = plan.actions.every(isPartOfRevocation) && listUnmet(plan).length === 0;
-    return isAccepted || run.interaction.acceptPlan(plan, 'continued');
-  };
+  // A disconnect does not start a cluster that is down.
+  const acceptPlan = async (plan: Plan) => plan.state === 'running' && run.interaction.acceptPlan(plan, 'continued');
   const result = await convergeOverSsh(io, { profile, profileName, operation }, options, {
     ...run,
     interaction: { ...run.interaction, acceptPlan },

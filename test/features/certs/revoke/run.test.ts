@@ -1,11 +1,12 @@
 /** Which certificates `certs revoke` chooses, and what it refuses, before any host is asked. */
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { buildRequest, type RevokeOptions } from '../../../../src/features/certs/revoke/run.ts';
 import { inspectCertificate } from '../../../../src/pki/certificate.ts';
 import type { IssuedLeaf } from '../../../../src/pki/types.ts';
 import { identifyAuthority } from '../../../../src/plan/revocation.ts';
+import { CaFiles } from '../../../../src/state/cas.ts';
 import { ClusterState } from '../../../../src/state/cluster.ts';
 import { settle } from '../../../engine/outcome.ts';
 import { makeAuthority } from '../../../health/cluster.ts';
@@ -55,6 +56,15 @@ describe('certs revoke', () => {
     for (const name of ['first', 'second'] as const) await state.clients.save(leaves[name]);
     await state.saveIssued({ 'pi1/client': issued('ofHost'), 'pi2/client': issued('root') });
     expect(await choose()).toEqual({ revoked: 'second first ofHost', notes: [] });
+  });
+
+  it('leaves out the certificates of a former CA, whose serial numbers may be in use again', async () => {
+    const former = await makeAuthority();
+    await state.clients.save(await former.issue({ role: 'client', commonName: 'app' }));
+    await state.clients.save(leaves.first);
+    const spy = vi.spyOn(CaFiles.prototype, 'former').mockResolvedValue([former.caPem]);
+    onTestFinished(() => spy.mockRestore());
+    expect(await choose()).toMatchObject({ revoked: 'first', notes: [] });
   });
 
   it('records which CA has signed what it revokes', async () => {
