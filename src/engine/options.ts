@@ -138,6 +138,8 @@ export interface Operation {
   journal?: Pick<UnfinishedOperation, 'kind'> & Partial<Pick<UnfinishedOperation, 'members' | 'decided'>>;
   /** The operation gets no entry in the journal, because its progress is tracked in another way. */
   skipsJournal?: true;
+  /** Its result speaks of a client's access, which is therefore verified even if there is nothing to do. */
+  reportsAccess?: boolean;
   /** It removes the cluster, and with it the files of its clients. */
   disconnectsClients?: true;
   /** A host that leaves the cluster. The run connects to it although the profile no longer lists it. */

@@ -118,3 +118,10 @@ variant('tries the peer port with a limited client’s files if one CA signs for
   await cluster.state.forgetProof();
   await run('replay lab', 4, '"access-peer-port"', 'Tested on pi2.');
 });
+
+variant('confirms a limit that needs no change only after trying it', async () => {
+  await setClients(APP);
+  await run('replay lab');
+  vi.spyOn(users, 'canRead').mockReturnValue(true);
+  await run('handoff limit lab app --prefix /app/', 4, '"access-too-wide"');
+});

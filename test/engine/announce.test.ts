@@ -21,6 +21,7 @@ it('a setup announces its neighboring steps before it runs them, so that they sh
     'acquire the lock',
     'benchmark the disk',
     'install files',
+    'read client files',
     'record the settings',
     'release the lock',
     'systemctl start etcd.service',

@@ -32,7 +32,11 @@ export async function openAccessVerification(
 ): Promise<AccessVerification | undefined> {
   const { provedAt } = await state.read();
   const isDue =
-    provedAt === undefined || plan.isPreliminary || isRestore(operation) || plan.actions.some(changesAccess);
+    provedAt === undefined ||
+    operation.reportsAccess ||
+    plan.isPreliminary ||
+    isRestore(operation) ||
+    plan.actions.some(changesAccess);
   if (!isDue || embedded || plan.isUninstall) return undefined;
   const { AccessVerification } = await import('./index.ts');
   return new AccessVerification((await state.lastHealthy.read())?.healthyAt ?? 0);

@@ -129,6 +129,7 @@ export async function buildRequest(
       allowed: {},
       command: formatOwnCommand(['handoff', kind, reference], flags),
       connects: { kind, verifies: check && hosts.length > 0 },
+      reportsAccess: check,
       plan: {
         // A new client has full access. That is unexpected if other clients are limited, or if it only reads metrics.
         check: () => addsClient && (hasLimitedClients(profile) || kind === 'prometheus') && warnOfRights(client),

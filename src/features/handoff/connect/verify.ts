@@ -4,6 +4,7 @@ import { uniq } from 'es-toolkit/array/uniq';
 import { WizardError } from '../../../base/errors.ts';
 import { formatList } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
+import { describeDenialGap } from '../../../doctor/client/check-denial.ts';
 import { diagnoseClient } from '../../../doctor/client/diagnose-client.ts';
 import { testClient } from '../../../doctor/gather/client-check/index.ts';
 import { Prober } from '../../../doctor/gather/client-check/prober.ts';
@@ -76,7 +77,8 @@ async function verifyClient(
   const test = await testClient({ host, config, file, cluster, user, signal, prober });
   const { findings, gaps, client } = diagnoseClient([test], []);
   const [firstFinding] = findings;
-  if (firstFinding === undefined) return gaps;
+  // The run's verification of access has tried the login.
+  if (firstFinding === undefined) return gaps.filter((gap) => !config.hasLogin || gap !== describeDenialGap(test));
   // A missing etcd user or role is only reported: the files are right, and only etcd's administrator can add it.
   if (
     test.probes.length > 0 &&

@@ -63,6 +63,7 @@ export async function buildRequest(
       owns: ownFields(['certificates', 'clients', entry.commonName]),
       allowed: {},
       command: formatOwnCommand(['handoff', 'limit', reference, name], { '--prefix': prefixes, '--all-keys': allKeys }),
+      reportsAccess: true,
       headline,
       unchangedHeadline: headline,
     },
