@@ -56,7 +56,7 @@ function listSharedCopies(
     if (!isGone(member) && staying.some(({ name }) => name === member)) return [];
     const [certificate] = inspectCertificates(certificatePem);
     const copy = staying.find(({ files }) => files.certificate.fingerprint === certificate?.fingerprint);
-    return copy ? { name: member, files: copy.files } : [];
+    return copy ? { name: t`old files of ${member}`, files: copy.files } : [];
   });
 }
 
