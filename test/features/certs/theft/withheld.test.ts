@@ -133,8 +133,13 @@ describe('a withheld member', () => {
     await cluster.expectRun('replay lab --yes', 4, []);
     await cluster.state.saveWithheld(() => ['pi3']);
     pi3.connections = 0;
-    await cluster.expectRun('member remove lab pi3 --yes', 0, `10.0.11.3 ${REFUSAL}`);
-    await cluster.expectRun(`handoff etcdctl lab --disconnect ${formatLogin('pi3')} --yes`, 0, []);
+    await cluster.expectRun('member remove lab pi3 --yes', 4, `10.0.11.3 ${REFUSAL}`);
+    // Two members restart for a revocation only in a replay.
+    await cluster.expectRun(
+      `handoff etcdctl lab --disconnect ${formatLogin('pi3')} --yes`,
+      4,
+      'etcd-wizard replay lab',
+    );
     expect(pi3.connections).toBe(0);
   });
 
@@ -207,7 +212,8 @@ describe('--stolen', () => {
   });
 
   variant('withholds a removed host until the printed command deletes its record', async () => {
-    await cluster.expectRun(STOLEN, 0, [], choosePi3('y', 'n'));
+    await cluster.expectRun(STOLEN, 4, [], choosePi3('y', 'n'));
+    await cluster.expectRun('replay lab --yes', 0, []);
     await cluster.expectRun('plan lab', 0, 'nothing to do');
     const { stderr } = await cluster.run(['adopt', formatLogin('pi3')]);
     expect(pi3.connections).toBe(0);
