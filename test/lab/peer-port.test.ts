@@ -21,10 +21,16 @@ it.each([
     await run('replay', 'homelab', '--yes');
     await run('certs', 'export', 'homelab', '--client', 'app', '--out', 'app');
     const tls = ['--cacert', 'app/ca.pem', '--cert', 'app/app.pem', '--key', 'app/app-key.pem'];
+    // The peer port offers HTTP/2, but does not speak it.
     const listAnswers = (port: number) =>
       Promise.all(
         lab.hosts.map(async ({ address }) => {
-          const { stdout } = await lab.controller.exec('curl', ['-s', ...tls, `https://${address}:${port}/version`]);
+          const { stdout } = await lab.controller.exec('curl', [
+            '-s',
+            '--http1.1',
+            ...tls,
+            `https://${address}:${port}/version`,
+          ]);
           return stdout.includes('etcdserver');
         }),
       );
