@@ -7,6 +7,7 @@ import { hasKubelet, installKubelet } from './kubelet.ts';
 import { Lab } from './lab.ts';
 import { switchOff } from './neglect.ts';
 import { runWizard } from './paste.ts';
+import { askEtcd } from './while-writing.ts';
 
 it.skipIf(!hasKubelet)('restored and rescued pods start with their limits', { timeout: 1_200_000 }, async () => {
   const [version, { etcdctl }] = await Promise.all([readVersion('3.5'), etcdBinaries('3.5')]);
@@ -36,7 +37,9 @@ it.skipIf(!hasKubelet)('restored and rescued pods start with their limits', { ti
   await expectLimitAfter(`snapshot restore homelab ${file} --over homelab`);
   expect(await lab.host(0).sh('ps -o args= -C etcd')).toContain('--peer-cert-allowed-hostname=localhost');
 
-  // The lost host's user has to go.
+  // The remaining member's data then has no limits.
+  await runWizard(lab, 'certs export homelab --client root --out root');
+  await askEtcd(lab, 'auth', 'disable');
   await switchOff(lab.host(1));
   await expectLimitAfter('rescue homelab --without pi2');
 });

@@ -21,6 +21,7 @@ import DISK_SCRIPT from '../../src/hosts/scripts/disk.sh';
 import READ_DATABASE from '../../src/hosts/scripts/read-database.sh';
 import { GUARD_FILE } from '../../src/plan/package-guard.ts';
 import { installManifest, pullImage, removeManifest, START_POD } from './fake-kubelet.ts';
+import { runUserCommands } from './fake-set-users.ts';
 import type { MemoryEtcd } from './memory-etcd.ts';
 import type { MemoryHost } from './memory-host.ts';
 
@@ -114,6 +115,15 @@ export const listScripts = (cluster: Cluster, { start, note }: Members): FakeScr
     (name, packages) => {
       cluster.hosts[name].changes.push(`install ${packages.join(' ')}`);
       cluster.installed.set(name, cluster.candidate);
+    },
+  ],
+  [
+    'etcd refused a change',
+    (name, [, , ...commands], input) => {
+      const { users, database } = runUserCommands(commands, input);
+      cluster.hosts[name].changes.push('set the snapshot’s users');
+      cluster.etcd.users &&= users;
+      return { stdout: database };
     },
   ],
   [
