@@ -16,7 +16,7 @@ import {
   VERSION,
 } from './bolt.ts';
 
-export type Buckets = Readonly<Record<string, readonly KeyValue[]>>;
+type Buckets = Readonly<Record<string, readonly KeyValue[]>>;
 
 /** The changed file has `head` in place of its first bytes, and `tail` in place of all from `tailOffset` on. */
 export interface BoltPatch {
