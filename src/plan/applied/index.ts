@@ -35,7 +35,14 @@ import { buildClusterView, type ClusterView } from '../view.ts';
 import { describeChanges, matchesField } from './changes.ts';
 import { applyOwnEdit, type History } from './history.ts';
 import { canKeep, isFirstSetup, noteUnappliedFields, planKeepingSettings } from './keep-settings.ts';
-import { checkAuthorities, listUnseenChanges, readSettings, type Settings, stopForProfile } from './outdated.ts';
+import {
+  checkAuthorities,
+  formatPull,
+  listUnseenChanges,
+  readSettings,
+  type Settings,
+  stopForProfile,
+} from './outdated.ts';
 import { changesOnlyAccess, dropsClientHost } from './pending-edits.ts';
 import { type FoundRecord, type ReplacedValue, readSerial } from './record.ts';
 import { listReplacedValues, listUndoingChanges } from './replaced-values.ts';
@@ -94,7 +101,7 @@ function planInScope(input: PlanInput, operation: OperationPlan | undefined, his
   const { unseenChanges, keptSettings } = decideScope(input, { cluster, operation, settings, history });
   const isProfileOutdated = unseenChanges.length > 0;
   const canPull = isProfileOutdated && !profileByPath;
-  const nextCommand = canPull ? `etcd-wizard profile pull ${cluster.profileArg}` : replayCommand;
+  const nextCommand = canPull ? formatPull(cluster.profileArg, history.repository) : replayCommand;
   const plan = planKeepingSettings(input, operation, { effectiveSettings, keptSettings, nextCommand });
   const lossContext = { backups: history.backupCounts };
 

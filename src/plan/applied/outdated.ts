@@ -140,10 +140,12 @@ export function stopForProfile(
 }
 
 /** `profile pull` edits the file, after which Git refuses to pull the commit with the same change. So Git comes first. */
+export const formatPull = (profileArg: string, repository?: string): string =>
+  repository === undefined ? `etcd-wizard profile pull ${profileArg}` : `git -C ${quote(repository)} pull`;
+
 function adviseOnPull(profileArg: string, repository: string | undefined): string[] {
-  const fromHosts = `etcd-wizard profile pull ${profileArg}`;
-  if (repository === undefined) return [t`To pull them:`, fromHosts];
-  return [t`To pull them:`, `git -C ${quote(repository)} pull`, t`If they were never committed:`, fromHosts];
+  const advice = [t`To pull them:`, formatPull(profileArg, repository)];
+  return repository === undefined ? advice : [...advice, t`If they were never committed:`, formatPull(profileArg)];
 }
 
 /**
