@@ -50,7 +50,7 @@ const inspectAll = (pems: readonly (string | undefined)[]) =>
  * Keeps only the entries that `certs revoke` could have written for one of this cluster's CAs. That excludes members'
  * certificates, and CAs, whose revocation would lock out all of their clients.
  */
-function keepClients(entries: RevokedCertificate[], { ca, issued, formerCas = [] }: ControllerState) {
+function keepClients(entries: RevokedCertificate[], { ca, issued, clients, formerCas = [] }: ControllerState) {
   // Without the client CA on this computer, there is nothing to check the entries against.
   if (ca.client === undefined) return entries;
   const memberCertificates = Object.entries(issued).filter(([id]) => /\/(?:server|peer)$/.test(id));
@@ -63,6 +63,12 @@ function keepClients(entries: RevokedCertificate[], { ca, issued, formerCas = []
   const clientEntries = entries.filter(
     ({ serial, authorities }) => !protectedSerials.includes(serial) && authorities.some((id) => ownCaIds.includes(id)),
   );
+  // Under a false name, a client's certificate would look like another one with the same serial number, and be spared.
+  const clientBySerial = new Map(Object.entries(clients).map(([name, pem]) => [inspectAll([pem])[0]?.serial, name]));
+  const withRealName = (entry: RevokedCertificate): RevokedCertificate => {
+    const client = clientBySerial.get(entry.serial);
+    return client === undefined ? entry : { ...entry, client };
+  };
   // Each entry is assigned to the trusted CAs. Under a former CA, it would count as revoked without reaching the members' CRLs.
-  return clientEntries.map((each) => ({ ...each, authorities: trustedCaIds }));
+  return clientEntries.map((each) => ({ ...withRealName(each), authorities: trustedCaIds }));
 }
