@@ -28,6 +28,9 @@ interface End {
 /** They need a terminal, or a value from the user. */
 const NOT_AS_PRINTED = /^(?:shell|health) | [A-Z]{4,}\b/;
 
+/** Work that takes a second run, which the first one prints: the restarts of two members, and a new name's check. */
+const LEFT_TO_REPLAY = ['revocation-unfinished', 'allowed-names-later'];
+
 const listCommands = (lines: readonly string[]): string[] =>
   lines
     .flatMap((line) => /^\s*etcd-wizard (.+?)(?: +#.*)?$/.exec(line)?.[1] ?? [])
@@ -183,7 +186,9 @@ export class ChosenCluster extends Disaster {
     const events = output.split('\n').flatMap((line) => (line === '' ? [] : JSON.parse(line)));
     const findings = events.flatMap(({ plan }: { plan?: Plan }) => plan?.findings ?? []);
     const { error } = events.findLast((event) => event.error) ?? {};
-    if (error === undefined) expect(code, `${command}\n${output}`).toBe(0);
+    const { undone = [] }: { undone?: string[] } = events.findLast(({ type }) => type === 'finished') ?? {};
+    const needsReplay = undone.length > 0 && undone.every((id) => LEFT_TO_REPLAY.includes(id));
+    if (error === undefined) expect(code, `${command}\n${output}`).toBe(needsReplay ? 4 : 0);
     return {
       losses: findings.filter(({ isLoss }) => isLoss).map(({ id }) => id),
       next: listCommands(error?.next ?? events.findLast(({ type }) => type === 'finished')?.summary ?? []),

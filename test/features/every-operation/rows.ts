@@ -57,7 +57,10 @@ export const ROWS: Record<string, Row> = {
   'replay: a fix': { before: (cluster) => cluster.stopMembers('pi2'), start: 'doctor lab --fix' },
   restart: { start: 'restart lab', stops },
   'restart: two members': {
-    before: (cluster) => cluster.perform('member remove lab pi3'),
+    async before(cluster) {
+      await cluster.perform('member remove lab pi3');
+      await cluster.perform('replay lab');
+    },
     start: 'restart lab',
     stops: 'a majority',
   },
@@ -118,7 +121,7 @@ export const ROWS: Record<string, Row> = {
   defrag: { start: { kind: 'defrag' } },
   connect: { start: 'handoff k3s lab --hosts pi1,pi2,pi3' },
   'open-metrics': { start: { kind: 'open-metrics', showsJob: true }, stops },
-  disconnect: { start: { kind: 'disconnect', program: 'k3s' } },
+  disconnect: { start: { kind: 'disconnect', program: 'k3s' }, stops },
   'handoff: a new client': { start: 'handoff program lab --client app' },
   'limit-program': { start: { kind: 'limit-program', program: 'k3s', prefixes: ['/registry/'] }, stops },
   'remove-program': { start: { kind: 'remove-program', program: 'k3s' }, stops },
