@@ -1,0 +1,3 @@
+import { testParties } from './parties/run.ts';
+
+testParties('kubeadm layout');
