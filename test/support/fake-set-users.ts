@@ -4,20 +4,22 @@ import { toKeyRange } from '../../src/etcd/key-range.ts';
 import { encodeMessage, type Fields, Message } from '../../src/etcd/protobuf.ts';
 import { MemoryUsers } from './memory-users.ts';
 
-/** @param commands etcdctl's arguments, without spaces in names and prefixes @param input as set-users.sh gets it */
+/** @param commands and `input` as set-users.sh gets them */
 export function runUserCommands(commands: readonly string[], input: Buffer): { users: MemoryUsers; database: Buffer } {
   const users = new MemoryUsers();
   const call = (method: string, request: Fields = {}) => users.answer(method, new Message(encodeMessage(request)));
   const passwords = input.toString('latin1').split('\n\n')[2]?.split('\n') ?? [];
-  for (const command of commands) {
-    const [verb = '', operands = ''] = command.replaceAll("'", '').split(/ --(?: |$)/);
-    const [name = '', value = '', prefix = ''] = operands.split(' ');
+  const rest = [...commands];
+  while (rest.length > 0) {
+    const words = rest.splice(0, Number(rest.shift()));
+    const verb = words.slice(0, 2).join(' ');
+    const [name = '', value = '', prefix = ''] = words.slice(words.indexOf('--') + 1);
     const { key, end } = toKeyRange(prefix);
     if (verb === 'auth enable') call('AuthEnable');
     else if (verb === 'role add') call('RoleAdd', { 1: name });
     else if (verb === 'user grant-role') call('UserGrantRole', { 1: name, 2: value });
-    else if (verb.startsWith('user add')) call('UserAdd', { 1: name });
-    else if (verb.startsWith('user passwd')) call('UserChangePassword', { 1: name, 2: passwords.shift() });
+    else if (verb === 'user add') call('UserAdd', { 1: name });
+    else if (verb === 'user passwd') call('UserChangePassword', { 1: name, 2: passwords.shift() });
     else call('RoleGrantPermission', { 1: name, 2: { 1: value === 'read' ? 0n : 2n, 2: key, 3: end } });
   }
   const listValues = (method: string, request?: Fields) => call(method, request).map((each) => each[2] as string);

@@ -1,6 +1,6 @@
 ## Changes the users of a small database in a temporary etcd, for set-users.ts.
-## $1 the folder to work in, which is deleted at the end, $2 the member's data directory. Each further argument is one command
-## of etcdctl, quoted for a shell.
+## $1 the folder to work in, which is deleted at the end, $2 the member's data directory. The further arguments are commands
+## of etcdctl, each as the number of its words and then the words.
 ##
 ## Standard input has the certificate and key for read-login.sh, then a line with the password for each `user passwd`, an empty
 ## line, and the database. Standard output is the changed database alone. A failure prints `@! REASON`.
@@ -28,11 +28,22 @@ find_tools "$data" || { only_pod=; find_tools "$data"; } || fail "$missing"
 mkdir box && cat >box/file.db && give box || fail 'the users could not be stored'
 restore_database || fail 'etcd could not read them'
 start_member default || fail "$problem"
+ask_first() {
+  count=$1 total=$(($# - 1))
+  shift
+  for word; do
+    [ "$#" -lt $((total + count)) ] || break
+    set -- "$@" "$word"
+  done
+  shift "$total"
+  ask --command-timeout 60s "$@"
+}
 ## printf is built into the shell, so no process has a password as an argument.
-printf '%s\n' "$passwords" | for command; do
+printf '%s\n' "$passwords" | while [ "$#" -gt 0 ]; do
   password=
-  case $command in 'user passwd '*) IFS= read -r password ;; esac
-  printf '%s\n' "$password" | eval "ask --command-timeout 60s $command" >log 2>&1 || exit 1
+  [ "$2 $3" != 'user passwd' ] || IFS= read -r password
+  printf '%s\n' "$password" | ask_first "$@" >log 2>&1 || exit 1
+  shift $(($1 + 1))
 done || fail 'etcd refused a change'
 ask snapshot save users.db >log 2>&1 && [ ! -h box/users.db ] || fail 'etcd could not save them'
 cat box/users.db

@@ -7,7 +7,6 @@
 
 import { WizardError } from '../../../base/errors.ts';
 import { t } from '../../../base/language.ts';
-import { quoteAll } from '../../../base/quote.ts';
 import { runScript } from '../../../engine/apply/run-script.ts';
 import type { ApplyContext } from '../../../engine/options.ts';
 import { BoltError, BoltFile } from '../../../etcd/bolt.ts';
@@ -44,7 +43,7 @@ export async function setSnapshotUsers(
   const what = t`the snapshot’s users could not be set. The current data is untouched`;
   const output: Buffer[] = [];
   await runScript(context, host, `${variables}\n${SET_USERS}`, {
-    args: [folder, dataDir, ...commands],
+    args: [folder, dataDir, ...commands.flatMap((words) => [String(words.length), ...words])],
     input: Buffer.concat([
       await createRootLogin(),
       Buffer.from(`${passwords.map((password) => `${password}\n`).join('')}\n`),
@@ -74,13 +73,13 @@ async function readResult({ profile }: ApplyContext, database: Buffer): Promise<
   }
 }
 
-/** Arguments for etcdctl, quoted for a shell, and the password that each `user passwd` reads. */
+/** Commands of etcdctl, and the password that each `user passwd` reads. */
 async function toCommands({ state: { clients } }: ApplyContext, steps: readonly UserStep[]) {
-  const commands: string[] = [];
+  const commands: string[][] = [];
   const passwords: string[] = [];
   for (const { method, words, passwordOf: name } of steps) {
     if (name === undefined) {
-      commands.push(formatArguments(words));
+      commands.push(toArguments(words));
       continue;
     }
     const isNewUser = method === 'UserAdd';
@@ -92,8 +91,8 @@ async function toCommands({ state: { clients } }: ApplyContext, steps: readonly 
         why: t`etcdctl would cut it off there.`,
       });
     // Without this flag, etcdctl takes a ":" in the name for the start of a password. The next command sets the real one.
-    if (isNewUser) commands.push(quoteAll(['user', 'add', '--new-user-password=unset', '--', name]));
-    commands.push(formatArguments(setPassword(name).words));
+    if (isNewUser) commands.push(['user', 'add', '--new-user-password=unset', '--', name]);
+    commands.push(toArguments(setPassword(name).words));
     passwords.push(password);
   }
   return { commands, passwords };
@@ -102,7 +101,7 @@ async function toCommands({ state: { clients } }: ApplyContext, steps: readonly 
 const FLAGS = ['--prefix=true', '--no-password', '--interactive=false'];
 
 /** Puts names and key prefixes behind "--", because they may begin with a dash. */
-function formatArguments([noun = '', verb = '', ...words]: readonly string[]): string {
+function toArguments([noun = '', verb = '', ...words]: readonly string[]): string[] {
   const flags = words.filter((word) => FLAGS.includes(word));
-  return quoteAll([noun, verb, ...flags, '--', ...words.filter((word) => !flags.includes(word))]);
+  return [noun, verb, ...flags, '--', ...words.filter((word) => !flags.includes(word))];
 }
