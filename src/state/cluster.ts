@@ -90,6 +90,7 @@ export class ClusterState {
       ]);
     const { certificates = [] } = this.revocation ?? {};
     const recorded = record.resolved?.revoked ?? [];
+    // A leaked certificate replaces its entry from a departure, which may wait for a successor.
     const others = recorded.filter(({ serial }) => certificates.every((each) => each.serial !== serial));
     const revoked = [...others, ...certificates];
     return {

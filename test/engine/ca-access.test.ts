@@ -16,8 +16,9 @@ const ACCESS = { actions: [{ kind: 'ca-access' }], findings: [note('test', [], T
 const toPlan = (actions: object[], fields = {}) => ({ actions, findings: [], ...fields }) as unknown as Plan;
 
 it.each([
-  ['a certificate to sign', toPlan([ISSUE, RESTART]), [[[LEAF], []]]],
-  ['a host that will renew its certificates', toPlan([RENEWAL, RESTART]), [[[], ['pi2']]]],
+  ['a certificate to sign', toPlan([ISSUE, RESTART]), [[[LEAF], [], []]]],
+  ['a host that will renew its certificates', toPlan([RENEWAL, RESTART]), [[[], ['pi2'], []]]],
+  ['a host that leaves with its login', toPlan([RESTART], { exposedLogins: ['pi3'] }), [[[], [], ['pi3']]]],
   ['a restart', toPlan([RESTART]), []],
   ['an uninstall', toPlan([RENEWAL], { isUninstall: true }), []],
   ['a blocked plan', toPlan([ISSUE], BLOCKED), []],

@@ -33,7 +33,10 @@ describe('the record', () => {
     const resolved = { token: 'lab-1', revoked: [revoke('0A', 1), revoke('0B', 1)] };
     await state.saveResolved(resolved as Partial<Resolved> as Resolved);
     state.revocation = { certificates: [revoke('0A', 2), revoke('0C', 2)] };
-    expect((await state.read()).resolved).toEqual({ ...resolved, revoked: [...resolved.revoked, revoke('0C', 2)] });
+    expect((await state.read()).resolved).toEqual({
+      ...resolved,
+      revoked: [revoke('0B', 1), revoke('0A', 2), revoke('0C', 2)],
+    });
     expect(record()).toEqual({ resolved });
   });
 

@@ -6,7 +6,7 @@ import { ADDRESSES, type Name } from '../../support/fake-cluster.ts';
 import { variant } from '../../support/variants.ts';
 import { OTHER, setUpCluster } from './connected-cluster.ts';
 
-const { cluster, read, run } = setUpCluster();
+const { cluster, read, run, runPartly } = setUpCluster();
 const CONFIG = '/etc/kubernetes/etcd-lab.yaml';
 const SCRIPT = 'sh /etc/kubernetes/etcd-lab.sh';
 const NETWORK = '--pod-network-cidr 10.244.0.0/16';
@@ -99,9 +99,9 @@ describe('the shared address', () => {
     await connect('pi1,pi2');
     startKubernetes('pi2');
     cluster.hosts.pi1.refusesLogins = true;
-    expect(await run('member remove lab pi1', '--hosts pi2 --control-plane-endpoint 10.0.11.2:6443')).not.toContain(
-      `${SCRIPT} address`,
-    );
+    expect(
+      await runPartly('member remove lab pi1', '--hosts pi2 --control-plane-endpoint 10.0.11.2:6443'),
+    ).not.toContain(`${SCRIPT} address`);
     expect(await connect(move)).toContain(`${SCRIPT} address`);
     startKubernetes('pi2');
     expect(await run('replay lab')).not.toContain(SCRIPT);
@@ -120,7 +120,7 @@ describe('the shared address', () => {
     await connect('pi1,pi2');
     startKubernetes('pi1');
     cluster.hosts.pi2.refusesLogins = true;
-    expect(await run('member remove lab pi2', '--hosts pi1\n')).not.toContain('--control-plane-endpoint');
+    expect(await runPartly('member remove lab pi2', '--hosts pi1\n')).not.toContain('--control-plane-endpoint');
   });
 
   variant('is set before a second host joins a control plane without one', async () => {
