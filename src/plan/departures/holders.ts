@@ -21,8 +21,7 @@ export interface Transition {
   after: Profile;
 }
 
-export const listClients = ({ certificates }: Profile): string[] =>
-  certificates.clients.map(({ commonName }) => commonName);
+const listClients = ({ certificates }: Profile): string[] => certificates.clients.map(({ commonName }) => commonName);
 
 export function findLeavingHolders(cluster: ClusterView, transition: Transition): Holders {
   const stayingClients = listClients(transition.after);

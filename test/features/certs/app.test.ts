@@ -66,9 +66,6 @@ it('revokes the certificate of a file, also if a host has it', async () => {
   await writeFile(join(cluster.path, 'one.pem'), cluster.hosts.pi1.files.get('/etc/etcd/ssl/client.pem')?.text ?? '');
   await writeFile(join(cluster.path, 'text.pem'), 'hello');
   const revoke = 'certs revoke lab root --dry-run --certificate one.pem';
-  await cluster.expectRun(revoke, 2, [
-    'it has a revoked certificate',
-    'pi1 rejects the revoked certificates of root.',
-  ]);
+  await cluster.expectRun(revoke, 2, ['it has a revoked certificate', 'pi1 rejects the revoked certificates of root.']);
   await cluster.expectRun(`${revoke} text.pem`, 65, 'This is not a certificate or key in PEM format.');
 });

@@ -29,7 +29,7 @@ interface End {
 const NOT_AS_PRINTED = /^(?:shell|health) | [A-Z]{4,}\b/;
 
 /** Work that takes a second run, which the first one prints: the restarts of two members, and a new name's check. */
-const LEFT_TO_REPLAY = ['revocation-unfinished', 'allowed-names-later'];
+const LEFT_TO_REPLAY = ['revocation-unfinished', 'access-connected', 'allowed-names-later'];
 
 const listCommands = (lines: readonly string[]): string[] =>
   lines

@@ -137,7 +137,7 @@ export class AccessVerification implements Disposable {
         ...listNames(staying.filter((party) => !hasPassed(party) && !hasFailed(party))),
       ],
     });
-    const findings = describeFailures(options, failures);
+    const findings = describeFailures(options, plan, failures);
     if (findings.length > 0) {
       const failureHeadline = t`${profile.name} did not pass the verification of access.`;
       return { lines: [...lines, ...toSummary(findings)], findings, failureHeadline };

@@ -6,6 +6,7 @@ import { groupBy } from '../../../base/group.ts';
 import { t } from '../../../base/language.ts';
 import { quote } from '../../../base/quote.ts';
 import { type PreflightFinding, warn } from '../../../plan/finding.ts';
+import type { Plan } from '../../../plan/types.ts';
 import type { ConvergeOptions } from '../../options.ts';
 import { appliesWholeProfile } from '../../undone.ts';
 import type { Party } from './party.ts';
@@ -69,14 +70,19 @@ function listRemedy({ operation, profileName }: ConvergeOptions, fault: Fault, p
 }
 
 /** One finding for each kind of fault. Each makes the run exit with 4. */
-export function describeFailures(options: ConvergeOptions, failures: readonly Failure[]): PreflightFinding[] {
+export function describeFailures(
+  options: ConvergeOptions,
+  plan: Plan,
+  failures: readonly Failure[],
+): PreflightFinding[] {
   return [...groupBy(failures, ({ fault }) => fault)].map(([fault, group]) => {
     const parties = group.map(({ party }) => party);
     const members = uniq(group.map(({ member }) => member)).sort();
     return warn(`access-${fault}`, members, {
       what: DESCRIPTIONS[fault](abbreviate(parties.map(({ name }) => name))),
       why: t`Tested on ${formatList(members)}.`,
-      remedy: listRemedy(options, fault, parties),
+      // The finding about an unfinished revocation names the command that closes them.
+      remedy: fault === 'connected' && plan.revocation === 'unfinished' ? [] : listRemedy(options, fault, parties),
       isUndone: true,
     });
   });
