@@ -221,6 +221,13 @@ describe('a stacked host with a copy of the first host’s API server certificat
     expectOrder(output, `files:${staying}:replacement`, 'files:pi3');
     await expectNothingToDo();
   });
+
+  variant('is promised no access when its member is removed, and can be disconnected', async () => {
+    await joinPi2();
+    await run('handoff kubeadm lab --no-check --hosts pi1,pi2');
+    const output = await run('member remove lab pi2', 4, '"client-outdated"', 'handoff kubeadm lab --disconnect');
+    expect(output).not.toContain('"client-stays"');
+  });
 });
 
 variant('revokes a replaced member only if its successor has other certificates', async () => {

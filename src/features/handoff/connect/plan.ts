@@ -16,6 +16,7 @@ import { issuesCertificates } from '../../../plan/phases.ts';
 import type { Action, Plan } from '../../../plan/types.ts';
 import { CLIENT_TITLES, type ClientHost, type ClientKind } from '../../../profile/consumers.ts';
 import { type Copy, formatInstallCommand } from './copies.ts';
+import { isUnlisted } from './eligibility.ts';
 import type { Inspection } from './inspect.ts';
 import type { SecretPlan } from './program.ts';
 import { PROGRAMS } from './programs.ts';
@@ -80,7 +81,10 @@ export async function warnOfFormerMember(
   copies: readonly Copy[],
   formerHost: ClientHost | undefined,
 ): Promise<PreflightFinding[]> {
-  const staying = copies.filter(({ host, isRevoked }) => host.address === formerHost?.address && !isRevoked);
+  // In kubeadm's layout, the API server's certificate is revoked with the member's, and the profile may have no client to succeed it.
+  const staying = copies.filter(
+    (copy) => copy.host.address === formerHost?.address && !copy.isRevoked && !isUnlisted(run.profile, copy),
+  );
   if (staying.length === 0) return [];
   // A withheld host may be stolen, so the wizard no longer logs in to it.
   const isWithheld = (await run.connect.listWithheld()).some(({ address }) => address === formerHost?.address);
@@ -117,7 +121,12 @@ export const warnOfUnlistedClient = ({ profile, profileName }: ClientAccess, cop
     isUnmet: true,
     what: t`${CLIENT_TITLES[copy.kind]} on ${copy.host.name} is not connected, because certificates.clients has no "${copy.client}".`,
     why: '',
-    remedy: [t`Add it to the profile, or run:`, formatInstallCommand(copy, profile, profileName)],
+    remedy: [
+      t`Add it to the profile, or run:`,
+      formatInstallCommand(copy, profile, profileName),
+      t`To disconnect it:`,
+      formatDisconnectCommand({ profile, profileName }, copy.kind, [copy.host]),
+    ],
   });
 
 /**
