@@ -171,8 +171,10 @@ function findReasons(
   if (existing === undefined || expectedIssuer === undefined) return [t`its CA is new`];
   if (signingCa && signingCa.fingerprint !== expectedIssuer.fingerprint) return [t`it was signed by the old CA`];
   const tolerated = getToleratedAdditions(input, leaf, existing);
+  // A server keeps its common name, unless an etcd user has it.
+  const commonName = (leaf.role === 'server' && existing.commonName) || leaf.commonName;
   const reasons = [
-    ...findLeafProblems(leaf, existing, input.now, expectedIssuer, intermediates, tolerated),
+    ...findLeafProblems({ ...leaf, commonName }, existing, input.now, expectedIssuer, intermediates, tolerated),
     ...(lendsRights(input, leaf, existing) ? [t`it has the name of an etcd user`] : []),
   ];
   if (reasons.length > 0 || !isRenewal(input)) return reasons;

@@ -164,10 +164,8 @@ export function findLeafProblems(
   const isLeftOver = (name: string) => spec.role === 'peer' && name === MEMBER_NAME;
   const extraNames =
     toleratedAdditions === true ? [] : [...addresses.extra, ...names.extra.filter((name) => !isLeftOver(name))];
-  // etcd identifies clients by their common name. An external CA may change a peer's, and a server's matters only if
-  // an etcd user has it (`lendsRights`).
-  const mayDiffer = spec.role === 'server' || (spec.role === 'peer' && toleratedAdditions !== false);
-  const hasRightName = info.commonName === commonName || mayDiffer;
+  // etcd identifies clients by their common name. An external CA may change that of a server or peer.
+  const hasRightName = info.commonName === commonName || (toleratedAdditions !== false && spec.role !== 'client');
   const missingUsages = neededUsages.filter((usage) => !actualUsages.includes(usage));
   const extraUsages = toleratedAdditions === false ? actualUsages.filter((usage) => !neededUsages.includes(usage)) : [];
   const hasRightKey = info.publicKeyAlgorithm === spec.keyAlgorithm;

@@ -115,7 +115,7 @@ describe('the check of a certificate', () => {
   });
 
   it.each([
-    ['pi1/server', 0],
+    ['pi1/server', 1],
     ['pi1/peer', 1],
     ['pi1/client', 1],
   ])('finds in another common name of %s %i reasons', (id, count) => {

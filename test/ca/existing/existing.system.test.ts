@@ -116,7 +116,7 @@ describe('an intermediate with its chain', () => {
     expect(facts.findings).toEqual([]);
     const [leaf] = await (await source.open()).issue(listLeafSpecs(profile).slice(0, 1));
     expect(inspectCertificates(leaf?.certificatePem ?? '').map(({ commonName }) => commonName)).toEqual([
-      'pi1',
+      'localhost',
       'issuing CA',
     ]);
   });
