@@ -26,7 +26,7 @@ describeVault('signing with Vault', () => {
       cappedDays: { 'pi1/server': 30, 'client/root': 30 },
     });
     expect(facts.checks.join('\n')).toMatch(
-      /pi1 .*logged in[\s\S]*Role pi1 signs server, peer and client certificates for etcd\.az1\.home, localhost, 10\.0\.11\.1.*; certificates will be valid for 30 days, not 90\./,
+      /pi1 .*logged in[\s\S]*Role pi1 signs server, peer and client certificates for localhost, etcd\.az1\.home, 10\.0\.11\.1.*; certificates will be valid for 30 days, not 90\./,
     );
     expect(targets).toEqual([
       {
